@@ -1296,6 +1296,10 @@ spec:
                         replicas.'
                       format: int32
                       type: integer
+                    copySetAside:
+                      description: It has set keys aside, so a scale-in waits for
+                        it.
+                      type: boolean
                     endNoticed:
                       description: When the operator first knew of that end.
                       format: date-time
@@ -1346,8 +1350,8 @@ spec:
                       format: date-time
                       type: string
                     lastWrite:
-                      description: The timeline and offset of its last write when
-                        it last served slots.
+                      description: The timeline and offset of the last write that
+                        it served or followed.
                       type: string
                     machine:
                       description: The Node on which that process ran.

@@ -10,7 +10,8 @@ guccho_library(guccho_cluster
           messages/messenger.cc
           peers/admission.cc peers/answers.cc peers/failure.cc peers/flat_bus.cc peers/handshake.cc peers/incarnation.cc
           peers/links.cc
-          roles/arrival.cc roles/generations.cc roles/lost_writes.cc roles/manual_failover.cc roles/members.cc
+          roles/arrival.cc roles/generations.cc roles/leftovers.cc roles/lost_writes.cc roles/manual_failover.cc
+          roles/members.cc roles/outdated_copy.cc
           roles/ownership.cc roles/recovery.cc roles/replica_migration.cc roles/restart_check.cc roles/role_changes.cc
           roles/roots.cc roles/roster.cc roles/shard_moves.cc roles/twin_writes.cc roles/whole_slots.cc
           decisions/chosen_voters.cc decisions/claims.cc decisions/election.cc decisions/election_timing.cc
@@ -20,4 +21,4 @@ guccho_library(guccho_cluster
           dispatch/claim_messages.cc dispatch/gossip.cc dispatch/node_requests.cc dispatch/packet.cc dispatch/peers.cc
           dispatch/proof_requests.cc dispatch/reports.cc dispatch/requests.cc dispatch/saving.cc dispatch/slot_requests.cc
           dispatch/snapshot.cc dispatch/step_check.cc
-  DEPS guccho_base guccho_bus guccho_slots guccho_timelines)
+  DEPS guccho_base guccho_bus guccho_discard guccho_slots guccho_timelines)

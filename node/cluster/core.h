@@ -61,24 +61,26 @@ struct Core : CoreState {
   LostWrites lost_writes{{config, step, saves, self, own, data, roster_checks, copies}};
   TwinWrites twin_writes{{step, self, own, messenger, lost_writes}};
   Roots roots{{step, saves, nodes, self, own, data, moves, voters, move_checks, copies}};
-  MoveNews move_news{{step, saves, nodes, self, slots, own, moves, messenger, heartbeats}};
+  Leftovers leftovers{{step, saves, self, slots, own, data, moves, copies}};
+  OutdatedCopy outdated_copy{{saves, self, own, data, service}};
+  MoveNews move_news{{step, saves, nodes, self, slots, own, moves, messenger, heartbeats, leftovers}};
   ManualFailovers manual_failovers{{config, step, nodes, self, own, data, manual, heartbeats}};
   Generations generations{{step, saves, nodes, self, own, data, roots}};
   RoleChanges roles{{step, saves, nodes, self, slots, own, data, moves, election, manual, members, service, acceptor,
-      roster_checks, copies, heartbeats, lost_writes, roots, move_news, manual_failovers, generations}};
+      roster_checks, copies, heartbeats, lost_writes, roots, outdated_copy, move_news, manual_failovers, generations}};
   Rosters rosters{{config, step, saves, nodes, self, acceptor, rounds, voters, timing, roster_checks, messenger}};
   InSyncReplicas in_sync{{config, step, saves, nodes, self, data, members, service, acceptor, voters, timing, shards,
       messenger, heartbeats, rosters}};
   Recovery recovery{{config, step, saves, nodes, self, own, data, election, manual, service, acceptor, roster_checks,
-      copies, heartbeats, lost_writes, generations, roles, rosters}};
+      copies, heartbeats, lost_writes, outdated_copy, generations, roles, rosters}};
   RestartChecks restart_checks{{config, step, saves, nodes, self, slots, own, data, election, service, acceptor,
-      heartbeats, lost_writes, manual_failovers, recovery}};
+      heartbeats, lost_writes, outdated_copy, manual_failovers, recovery}};
   WholeSlotMoves whole_slots{{config, step, saves, nodes, self, slots, own, moves, members, acceptor, move_checks,
-      copies, heartbeats, move_news, roles}};
+      copies, heartbeats, leftovers, move_news, roles}};
   Arrivals arrivals{{step, saves, nodes, self, slots, own, data, moves, manual, service, acceptor, voters, timing,
-      shards, messenger, heartbeats, move_news, roles, whole_slots}};
-  Ownership ownership{{config, step, saves, nodes, self, slots, own, moves, acceptor, shards, messenger, move_news,
-      roles, restart_checks, arrivals}};
+      shards, messenger, heartbeats, leftovers, move_news, roles, whole_slots}};
+  Ownership ownership{{config, step, saves, nodes, self, slots, own, moves, acceptor, shards, messenger, leftovers,
+      outdated_copy, move_news, roles, restart_checks, arrivals}};
   ReplicaMigration replica_migration{{config, step, saves, nodes, self, manual, service, roots, roles}};
 
   // decisions
@@ -109,7 +111,7 @@ struct Core : CoreState {
   Reliefs reliefs{{config, step, saves, self, data, manual, service, roster_checks, copy_age, siblings, failovers}};
   PortProbes port_probes{{config, step, nodes, self, members, voters, timing, messenger, reliefs}};
   Availability availability{{config, step, nodes, self, slots, data, service, voters, timing}};
-  ShardWaits shard_waits{{config, step, self, election, members, service, acceptor, voters}};
+  ShardWaits shard_waits{{config, step, self, own, data, election, members, service, acceptor, voters}};
 
   // dispatch
   GossipIntake gossip{{step, saves, nodes, self, own, data, voters, heartbeats, suspicions, links, twin_writes,
@@ -128,7 +130,7 @@ struct Core : CoreState {
       acceptor, roster_checks, heartbeats, suspicions, links, handshakes, roots, manual_failovers, roles, recovery,
       list_adoption, epochs, failovers}};
   SlotRequests slot_requests{{config, step, saves, self, slots, own, data, moves, acceptor, roster_checks, heartbeats,
-      move_news, roles, node_requests}};
+      leftovers, move_news, roles, node_requests}};
   ProofRequests proof_requests{{step, nodes, self, own, electorate, data, voters, roles, list_adoption, elections,
       failovers, node_requests}};
   Requests requests{{step, saves, self, fitness, move_news, whole_slots, arrivals, claims, node_requests,

@@ -14,6 +14,7 @@
 #include "node/cluster/events.h"
 #include "node/cluster/marks.h"
 #include "node/cluster/refusal.h"
+#include "node/discard/proof.h"
 
 namespace guccho::cluster {
 
@@ -61,7 +62,7 @@ struct FlushData {};
 // Keys in slots that another node now owns.
 struct DropKeysInSlots {
   SlotSet slots;
-  bool may_be_last_copy = false;  // no move took the keys to the new owner, so they are set aside first
+  discard::Proof proof = discard::Proof::kNone;
 };
 // Manual failover, primary side: refuse (hold back) writes until the instant or ResumeWrites; report ReplicationStatus
 // once no write is under way any more.

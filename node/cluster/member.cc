@@ -48,7 +48,7 @@ void dispatch(Core& c, const Kind& event) {
     on_tick(c);
   } else if constexpr (!std::is_same_v<Kind, LinkAccepted>) {
     deliver(event, c.port_probes, c.links, c.packets, c.requests, c.reports, c.generations, c.roles, c.recovery,
-            c.failovers, c.presence, c.saving);
+            c.leftovers, c.ownership, c.failovers, c.presence, c.saving);
   }
 }
 
@@ -93,7 +93,10 @@ Effects Member::step(Instant now, UnixMillis wall, const Event& event) {
   c.step.fx = Effects();
   c.step.promises.clear();
   const StepCheck::Commitments before = c.step_check.commitments();
-  if (!c.step.started) c.reports.first_step();
+  if (!c.step.started) {
+    c.reports.first_step();
+    c.leftovers.withdraw_stale_proofs();
+  }
   c.presence.notice_stand_still();
   c.saves.delay.note_step(c.step.now);
   std::visit([&c](const auto& e) { dispatch(c, e); }, event);
@@ -103,10 +106,12 @@ Effects Member::step(Instant now, UnixMillis wall, const Event& event) {
   c.claims.review();
   c.arrivals.review();
   c.port_probes.review();
+  c.outdated_copy.review();
   c.reliefs.review();
   c.elections.run();
   c.reelection.run();
   c.presence.check_presence();
+  c.leftovers.review();
   c.roots.review();
   c.in_sync.review();
   c.heartbeats.send_news();

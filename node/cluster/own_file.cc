@@ -20,6 +20,8 @@
 //   optional-roster <primary id> <epoch> <number> <binds: 0 or 1> [<member id> <boot>]...   (one line for each)
 //   optional-root <primary id> <root as a decimal number> <version>  (one line for each)
 //   optional-released-root <root>
+//   optional-leftovers <slots>
+//   optional-outdated <config epoch>
 //   optional-<name> <values>                                         (for later versions; skipped when not known)
 #include <fmt/core.h>
 
@@ -188,6 +190,10 @@ bool parse_line(std::string_view name, Values& v, OwnState& own) {
     own.roots.emplace_back(std::pair{v.id(), bus::ShardRoot{TimelineName(v.number()), v.number()}});
   } else if (name == "optional-released-root") {
     own.released_root = TimelineName(v.number());
+  } else if (name == "optional-leftovers") {
+    own.leftovers = v.slots();
+  } else if (name == "optional-outdated") {
+    own.outdated = ConfigEpoch(v.number());
   } else {
     return false;
   }
@@ -254,6 +260,8 @@ std::string print_own_file(const OwnState& own) {
     out += fmt::format("optional-root {} {} {}\n", primary.view(), root.name.value, root.version);
   }
   if (own.released_root != TimelineName()) out += fmt::format("optional-released-root {}\n", own.released_root.value);
+  if (!own.leftovers.empty()) out += fmt::format("optional-leftovers {}\n", print_slot_list(own.leftovers.ranges()));
+  if (own.outdated) out += fmt::format("optional-outdated {}\n", own.outdated->value);
   return out;
 }
 

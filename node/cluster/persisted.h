@@ -99,6 +99,9 @@ struct OwnRecords {
   Arrival arrival;
   std::vector<std::pair<NodeId, bus::ShardRoot>> roots;  // by primary (roots.cc)
   TimelineName released_root;  // a full sync may replace the copy with this root without setting it aside
+  SlotSet leftovers = {};      // an ended move has left these slots' keys with another shard (leftovers.cc)
+  // Another node has a better copy. This one has caught up when it has this config epoch (outdated_copy.cc).
+  std::optional<ConfigEpoch> outdated = {};
 };
 
 // Our own file: what Redis' format has no place for.

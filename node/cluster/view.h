@@ -17,6 +17,7 @@
 #include "node/cluster/generation.h"
 #include "node/cluster/member_wait.h"
 #include "node/cluster/peer_version.h"
+#include "node/discard/proof.h"
 #include "node/slots/slots.h"
 
 namespace guccho::cluster {
@@ -124,6 +125,7 @@ struct View {
   HeldData held;               // whose data we hold, for decide_full_sync()
   timelines::TimelineName root;           // that the data of this shard should have
   timelines::TimelineName released_root;  // for timelines::remainder_of()
+  SlotSet leftovers = {};                 // see proof_for()
   DataLoss loss;
   std::vector<NodeId> shard_peers;  // while slots arrive: the other nodes that must have their keys
   MemberRule member_rule;
@@ -144,6 +146,10 @@ struct View {
   UnixMillis made_at{};
 
   const NodeView& self() const { return nodes.front(); }
+  // Why this primary may delete its keys of a slot that it does not own.
+  discard::Proof proof_for(Slot slot) const {
+    return leftovers.contains(slot) ? discard::Proof::kEndedMove : discard::Proof::kNone;
+  }
   // The data may not be the shard's, so nobody may read, change or copy it.
   bool lacks_valid_data() const {
     return down_reason == DownReason::kLoading || down_reason == DownReason::kAwaitingTakeover ||

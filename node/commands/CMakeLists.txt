@@ -1,7 +1,7 @@
 guccho_library(guccho_commands
   SOURCES context.cc dialects.cc help.cc intake.cc keys.cc numbers.cc part.cc permission.cc random_choice.cc ranges.cc replicated.cc
           room.cc secrets.cc slot_notes.cc table.cc times.cc cluster/cluster.cc
-          cluster/cluster_moves.cc cluster/cluster_records.cc cluster/cluster_router.cc cluster/cluster_slots.cc
+          cluster/cluster_moves.cc cluster/cluster_records.cc cluster/cluster_router.cc cluster/cluster_set_aside.cc cluster/cluster_slots.cc
           cluster/cluster_transactions.cc
           cluster/cluster_transfer.cc cluster/cluster_views.cc cluster/slot_stats.cc connection/client.cc
           connection/client_filter.cc connection/client_tracking.cc connection/connection.cc

@@ -360,6 +360,16 @@ class FilesHost {
   virtual int64_t last_save() const = 0;
 };
 
+// CLUSTER SETASIDE: the files with keys that this node has set aside. Each call completes with its reply.
+class SetAsideHost {
+ public:
+  virtual ~SetAsideHost() = default;
+
+  virtual void list_set_aside(Deferred reply_to) = 0;
+  virtual void read_set_aside(std::string name, uint64_t offset, Deferred reply_to) = 0;
+  virtual void discard_set_aside(std::string name, Deferred reply_to) = 0;
+};
+
 // SHUTDOWN.
 class ShutdownHost {
  public:
@@ -411,6 +421,7 @@ struct Host {
   MessagesHost& messages;
   ReplicationHost& replicas;
   FilesHost& files;
+  SetAsideHost& set_aside;
   ShutdownHost& process;
   UsersHost& acl;
   SystemHost& system;

@@ -208,10 +208,12 @@ struct Config {
   Fsync appendfsync = Fsync::kEverysec;
   uint32_t auto_aof_rewrite_percentage = 100;
   uint64_t auto_aof_rewrite_min_size = uint64_t{64} << 20;
+  bool aof_load_wrong_checksum = false;
   bool aof_load_truncated = true;
   bool aof_timestamp_enabled = false;
   uint32_t set_aside_copies = 3;  // 0: nothing is set aside
   Seconds set_aside_max_age{604800};
+  uint64_t set_aside_max_bytes = 0;  // 0: a third of the file system
 
   // Cluster.
   std::string cluster_config_file{kDefaultClusterConfigFile};

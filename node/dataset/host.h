@@ -12,6 +12,7 @@
 #include "node/commands/command.h"
 #include "node/commands/session.h"
 #include "node/dataset/databases.h"
+#include "node/discard/door.h"
 #include "node/store/keyspace.h"
 #include "node/timelines/history.h"
 
@@ -96,7 +97,7 @@ class Host {
   // Undoes all tentative writes. Returns the records of the transactions that a snapshot must carry.
   virtual std::vector<std::string> cut_transactions() = 0;
   // Erases all keys, function libraries, index definitions and records of transactions, and the intake mark.
-  virtual void clear_data() = 0;
+  virtual void clear_data(const discard::Permit& permit) = 0;
   virtual Status load_library(std::string_view code) = 0;
   virtual Status load_index_catalog(std::string_view encoded) = 0;
   virtual void set_intake_mark(const IntakeMark& mark) = 0;

@@ -161,8 +161,8 @@ class SectionReader final : public FileReader {
   bool freed_ = false;
 };
 
-Status load_in_section(Host& node, int fd, SectionReader::Limit limit) {
-  node.clear_data();
+Status load_in_section(Host& node, const discard::Permit& permit, int fd, SectionReader::Limit limit) {
+  node.clear_data(permit);
   return SectionReader(fd, node, limit).read([](size_t) { return Status(); });
 }
 
@@ -200,8 +200,9 @@ Result<uint64_t> read_rdb(int fd, LoadTarget& target, const OnProgress& progress
   return reader.offset();
 }
 
-Status replace_data(Host& node, Wakeup& wakeup, int fd, const std::function<void()>& between) {
-  node.run_exclusively([&] { node.clear_data(); });
+Status replace_data(Host& node, const discard::Permit& permit, Wakeup& wakeup, int fd,
+                    const std::function<void()>& between) {
+  node.run_exclusively([&] { node.clear_data(permit); });
   Loader loader(node, wakeup, between);
   loader.wait_until_freed();
   give_back_free_memory();
@@ -209,12 +210,12 @@ Status replace_data(Host& node, Wakeup& wakeup, int fd, const std::function<void
   return {};
 }
 
-Status replace_data_at_once(Host& node, int fd) {
-  return load_in_section(node, fd, SectionReader::Limit::kAsked);
+Status replace_data_at_once(Host& node, const discard::Permit& permit, int fd) {
+  return load_in_section(node, permit, fd, SectionReader::Limit::kAsked);
 }
 
 Status reload_data_at_once(Host& node, int fd) {
-  return load_in_section(node, fd, SectionReader::Limit::kIgnored);
+  return load_in_section(node, discard::pass_by_order(), fd, SectionReader::Limit::kIgnored);
 }
 
 }  // namespace guccho::dataset

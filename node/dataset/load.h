@@ -25,10 +25,11 @@ Result<uint64_t> read_rdb(int fd, LoadTarget& target, const OnProgress& progress
 
 // Erases and frees everything, then loads the file. Workers answer (LOADING) meanwhile. `between` is called again and
 // again.
-Status replace_data(Host& node, Wakeup& wakeup, int fd, const std::function<void()>& between);
+Status replace_data(Host& node, const discard::Permit& permit, Wakeup& wakeup, int fd,
+                    const std::function<void()>& between);
 
 // The same inside an exclusive section: nobody is answered meanwhile. For small files, see kLoadedAtOnce.
-Status replace_data_at_once(Host& node, int fd);
+Status replace_data_at_once(Host& node, const discard::Permit& permit, int fd);
 // The same for a file of any size that holds the node's present data. That data fits, so the memory limit is not asked.
 Status reload_data_at_once(Host& node, int fd);
 

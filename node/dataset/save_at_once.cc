@@ -1,7 +1,10 @@
 // A snapshot of each keyspace in turn, whose bytes go straight to the stream.
 #include "node/dataset/save_at_once.h"
 
+#include <vector>
+
 #include "node/rdb/snapshot_writer.h"
+#include "node/store/value_walk.h"
 
 namespace guccho::dataset {
 namespace {
@@ -52,6 +55,20 @@ void write_keys_at_once(Host& node, rdb::StreamWriter& writer, const rdb::WriteO
   writer.finish();
 }
 
+// A big value goes in parts, unless a snapshot has the keyspace's one walk.
+void write_entry_at_once(store::Keyspace& keyspace, Slot slot, const store::Entry& entry, rdb::StreamWriter& writer,
+                         const rdb::WriteOptions& options) {
+  DirectWriter sink(writer, options);
+  if (store::ValueWalk::suits(entry) && !keyspace.snapshot_active()) {
+    keyspace.begin_value_snapshot(slot, entry, sink);
+    while (keyspace.snapshot_step(DirectWriter::kBufferedBytes)) {
+    }
+  } else {
+    sink.entry(slot, entry);
+  }
+  sink.flush();
+}
+
 void write_slots_at_once(Host& node, const SlotSet& slots, rdb::StreamWriter& writer,
                          const rdb::WriteOptions& options) {
   slots.for_each([&](Slot slot) {
@@ -59,8 +76,12 @@ void write_slots_at_once(Host& node, const SlotSet& slots, rdb::StreamWriter& wr
       if (keyspace.slot_keys(slot) == 0) return;
       writer.entries(rdb::select_record(db));
       DirectWriter sink(writer, options);
-      keyspace.for_each_in_slot(slot, [&](const store::Entry& entry) { sink.entry(slot, entry); });
+      std::vector<const store::Entry*> big;
+      keyspace.for_each_in_slot(slot, [&](const store::Entry& entry) {
+        store::ValueWalk::suits(entry) ? big.push_back(&entry) : sink.entry(slot, entry);
+      });
       sink.flush();
+      for (const store::Entry* entry : big) write_entry_at_once(keyspace, slot, *entry, writer, options);
     });
   });
   writer.finish();

@@ -27,6 +27,10 @@ Status checked(bool done, std::string_view verb, const std::string& path) {
   return done ? Status() : Status(cannot(verb, path));
 }
 
+uint64_t reserve_of(const struct statvfs& space) {
+  return std::min(kFreeBytes, uint64_t{space.f_blocks} * space.f_frsize / 8);
+}
+
 class SystemFile final : public File {
  public:
   SystemFile(Descriptor file, std::string path) : file_(std::move(file)), path_(std::move(path)) {}
@@ -88,7 +92,7 @@ class SystemFile final : public File {
     struct statvfs space{};
     if (fstatvfs(file_.get(), &space) != 0 || space.f_blocks == 0) return;
     free_ = uint64_t{space.f_bavail} * space.f_frsize;
-    reserve_ = std::min(kFreeBytes, uint64_t{space.f_blocks} * space.f_frsize / 8);
+    reserve_ = reserve_of(space);
   }
 
   Status no_room() const {
@@ -177,6 +181,13 @@ Result<std::vector<std::string>> list_directory(const std::string& path) {
   if (error) return fail(fmt::format("cannot list '{}': {}", path, error.message()));
   std::ranges::sort(names);
   return names;
+}
+
+std::optional<Space> space_at(const std::string& path) {
+  struct statvfs space{};
+  if (statvfs(path.c_str(), &space) != 0 || space.f_blocks == 0) return std::nullopt;
+  const uint64_t free = uint64_t{space.f_bavail} * space.f_frsize;
+  return Space{uint64_t{space.f_blocks} * space.f_frsize, free - std::min(free, reserve_of(space) * 3 / 2)};
 }
 
 Result<Descriptor> lock_name(const std::string& path) {

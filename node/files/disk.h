@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -64,6 +65,12 @@ bool may_exist(const std::string& path);
 std::string path_to_keep(const std::string& path);
 // Sorted; none when the directory does not exist.
 Result<std::vector<std::string>> list_directory(const std::string& path);
+struct Space {
+  uint64_t total = 0;
+  uint64_t spare = 0;  // what can be written before check_room() fails
+};
+// Of the file system that has this path. Returns nullopt if it does not tell.
+std::optional<Space> space_at(const std::string& path);
 // Locks PATH.lock until the descriptor is closed.
 Result<Descriptor> lock_name(const std::string& path);
 

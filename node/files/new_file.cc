@@ -22,7 +22,13 @@ NewFile::~NewFile() {
   (void)disk_.remove(path_);
 }
 
+void NewFile::limit_size(uint64_t bytes, std::string reason) {
+  max_size_ = bytes;
+  beyond_max_size_ = std::move(reason);
+}
+
 void NewFile::append(std::string_view bytes) {
+  if (status_ && size_ + bytes.size() > max_size_) status_ = fail(beyond_max_size_);
   // Gigabytes that wait for one sync would fill the page cache, and hold up the syncs of the AOF and of nodes.conf.
   for (std::string_view piece; !(piece = bytes.substr(0, kCacheStretch)).empty(); bytes.remove_prefix(piece.size())) {
     if (status_ && ends_stretch(size_, piece.size())) status_ = file_->begin_writeback();

@@ -20,6 +20,8 @@ class NewFile {
 
   const Status& status() const { return status_; }
   uint64_t size() const { return size_; }
+  // An append beyond this size fails with `reason`.
+  void limit_size(uint64_t bytes, std::string reason);
   void append(std::string_view bytes);
   // Syncs the bytes. commit() does it unless it was done before.
   Status finish();
@@ -33,6 +35,8 @@ class NewFile {
   std::unique_ptr<File> file_;
   Status status_;
   uint64_t size_ = 0;
+  uint64_t max_size_ = UINT64_MAX;
+  std::string beyond_max_size_;
 };
 
 }  // namespace guccho::files

@@ -14,6 +14,7 @@
 #include "node/commands/host.h"
 #include "node/config/config.h"
 #include "node/dataset/databases.h"
+#include "node/discard/door.h"
 #include "node/files/data_dir.h"
 #include "node/migration/leaving_keys.h"
 #include "node/net/tls.h"
@@ -41,7 +42,7 @@ class Worker {
   // Sets `changed` when the key changes.
   virtual void watch_key(Database db, std::string_view key, const commands::WatchFlag& changed) = 0;
   // Tells replicas, watchers and client-side caches that keys of one slot of another node are about to be erased.
-  virtual void announce_drop(Database db, std::span<const std::string> keys) = 0;
+  virtual void announce_drop(Database db, std::span<const std::string> keys, const discard::Permit& permit) = 0;
   // Serves the clients that wait for what was changed.
   virtual void finish_unit() = 0;
   virtual int64_t append_log_batch() = 0;

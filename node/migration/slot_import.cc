@@ -40,20 +40,6 @@ std::string error_reply(std::string_view text) {
   return std::string(out.view());
 }
 
-std::string SlotImporter::source_file() const {
-  return node_.config()->cluster_config_file + ".migration-source";
-}
-
-void SlotImporter::start() {
-  recorded_source_ = NodeId::parse(node_.data_dir().read(source_file()).value_or("")).value_or(NodeId());
-}
-
-// A crash leaves the copies that have arrived in the AOF. The next start must know whose they are.
-Status SlotImporter::record_source(const NodeId& source) const {
-  if (!node_.config()->appendonly || node_.data_dir().read(source_file()).value_or("") == source.view()) return {};
-  return node_.data_dir().replace(source_file(), source.view());
-}
-
 std::string SlotImporter::answer(const commands::SlotImport& step, commands::Deferred asking) {
   if (step.step == Step::kOpen || step.step == Step::kBegin) return begin(step, asking);
   if (step.step == Step::kHave || step.step == Step::kKeep) return confirm_as_replica(step);
@@ -92,7 +78,6 @@ std::string SlotImporter::begin(const commands::SlotImport& step, commands::Defe
     return error_reply(fmt::format("{} Slots are arriving from {}: one migration at a time",
                                    confirmed ? "TRYAGAIN" : "ERR", import_.from.view()));
   }
-  if (Status s = record_source(step.from); !s) return error_reply("ERR " + s.error().text);
   const ConfigEpoch epoch(static_cast<uint64_t>(step.number));
   const auto taken = confirmed ? ask_core(node_, request::ExpectSlots{step.slots, step.from, epoch}, stop_)
                                : ask_core(node_, request::ReceiveSlots{step.slots, step.from}, stop_);

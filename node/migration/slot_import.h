@@ -23,7 +23,6 @@ class SlotImporter {
  public:
   SlotImporter(Host& node, MoveLog& log, const Wakeup& stop) : node_(node), log_(log), stop_(stop), own_(node, stop) {}
 
-  void start();
   // Returns the reply.
   std::string answer(const commands::SlotImport& step, commands::Deferred asking);
   void connection_closed(uint64_t client);
@@ -34,8 +33,6 @@ class SlotImporter {
   uint64_t client() const { return client_.load(std::memory_order_relaxed); }
   // Any thread: all keys of a database are removed, and with them those that have arrived.
   void keys_removed() { flushes_.fetch_add(1); }
-  // After start(): the source of the last import of the process before this one.
-  const NodeId& recorded_source() const { return recorded_source_; }
 
  private:
   struct Import {
@@ -64,8 +61,6 @@ class SlotImporter {
   bool owns_slots() const;
   void cut_off();
   void end(const std::string& reason, bool given_up = false);
-  Status record_source(const NodeId& source) const;
-  std::string source_file() const;
 
   Host& node_;
   MoveLog& log_;
@@ -75,7 +70,6 @@ class SlotImporter {
   Import import_;  // the one that runs, or the last one
   std::atomic<uint64_t> client_{0};
   std::atomic<uint64_t> flushes_{0};
-  NodeId recorded_source_;
 };
 
 std::string error_reply(std::string_view text);

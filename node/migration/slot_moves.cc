@@ -15,7 +15,6 @@ namespace guccho::migration {
 
 void SlotMoves::start() {
   read_record();
-  importer_.start();
   thread_ = std::thread([this] { run(); });
 }
 
@@ -155,7 +154,6 @@ void SlotMoves::read_record() {
   const Result<SlotProgress> read = text ? parse_move_record(*text) : Result<SlotProgress>(fail(text.error().text));
   // It only answers questions about the past: nothing depends on it.
   if (!read) return log::warning("{}: {}: the last migration is not known", name, read.error().text);
-  recorded_target_ = read->target;
   log_.set_recorded(*read);
 }
 

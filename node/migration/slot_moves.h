@@ -48,8 +48,6 @@ class SlotMoves {
   void import(commands::SlotImport import, commands::Deferred reply_to);
   void connection_closed(uint64_t client);
   void keys_removed() { importer_.keys_removed(); }
-  // After start(): whether the last move from here, or to here, of the process before this one was with that node.
-  bool was_last_partner(const NodeId& id) const { return id == recorded_target_ || id == importer_.recorded_source(); }
 
  private:
   struct Job {
@@ -76,7 +74,6 @@ class SlotMoves {
   Wakeup stop_;  // ends all waiting
   MoveLog log_;
   SlotImporter importer_{node_, log_, stop_};
-  NodeId recorded_target_;
 
   std::mutex mutex_;
   std::condition_variable news_;

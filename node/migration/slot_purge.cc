@@ -24,11 +24,13 @@ bool is_foreign(const Worker& worker, Slot slot) {
 
 // Returns how many keys it has removed.
 size_t purge_some(Worker& worker, Slot slot) {
+  const std::optional<discard::Permit> permit = discard::pass(worker.view().proof_for(slot));
+  if (!permit) return 0;
   std::vector<std::string> keys;
   worker.databases().for_each([&](Database db, store::Keyspace& keyspace) {
     if (!keys.empty() || keyspace.slot_keys(slot) == 0) return;
     keyspace.scan_slot(slot, 0, kKeysPerRequest, [&](const store::Entry& entry) { keys.emplace_back(entry.key()); });
-    worker.announce_drop(db, keys);
+    worker.announce_drop(db, keys, *permit);
     for (const std::string& key : keys) keyspace.erase({slot, key});
   });
   return keys.size();

@@ -9,7 +9,7 @@ namespace guccho::migration {
 class Host;
 
 // On a thread that may wait. Leaves alone what this node owns, slots that SETSLOT opened for keys from elsewhere,
-// and copies that a claim may still make its own.
+// copies that a claim may still make its own, and slots for which the core has no proof of an ended move.
 // Ends early when `stop` is notified, or when this node is no primary any more.
 void purge_foreign_keys(Host& node, const SlotSet& slots, const Wakeup& stop);
 

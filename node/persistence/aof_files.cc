@@ -136,8 +136,9 @@ Result<int64_t> AofFiles::begin_part(const Mark& mark) {
   auto file = create_synced(disk_, attached_ ? names_.path(entry.name) : unlisted_path(entry), head);
   if (!file) return fail(file.error().text);
   part_ = std::move(*file);
-  part_offset_ = mark.offset;
-  part_head_ = head.size();
+  end_ = whole_end_ = {head.size(), mark.offset};
+  checksum_.reset();
+  whole_checksum_.reset();
   noted_time_ = 0;
   part_is_empty_ = true;
   if (!attached_) {
@@ -155,23 +156,33 @@ Result<int64_t> AofFiles::begin_part(const Mark& mark) {
   return entry.sequence;
 }
 
-Status AofFiles::append(std::string_view commands) {
+Status AofFiles::append_bytes(std::string_view bytes) {
   part_is_empty_ = false;
-  if (attached_) size_ += commands.size();
-  return part_->append(commands);
+  if (attached_) size_ += bytes.size();
+  end_.size += bytes.size();
+  return part_->append(bytes);
 }
 
-Status AofFiles::note_time(int64_t seconds) {
-  if (seconds == noted_time_) return {};
-  const std::string line = fmt::format("#TS:{}\r\n", seconds);
-  if (Status s = append(line); !s) return s;
-  part_head_ += line.size();
-  noted_time_ = seconds;
+Status AofFiles::append(std::string& commands, bool is_last) {
+  checksum_.add(commands);
+  end_.offset += std::ssize(commands);
+  if (is_last) checksum_.append_line(commands, end_.offset);
+  if (Status s = append_bytes(commands); !s || !is_last) return s;
+  whole_end_ = end_;
+  whole_checksum_.copy_from(checksum_);
   return {};
 }
 
-Status AofFiles::cut_back(int64_t offset) {
-  Status cut = part_->truncate(part_head_ + static_cast<uint64_t>(offset - part_offset_));
+Status AofFiles::note_time(int64_t seconds) {
+  if (std::exchange(noted_time_, seconds) == seconds) return {};
+  return append_bytes(fmt::format("#TS:{}\r\n", seconds));
+}
+
+Status AofFiles::cut_back() {
+  end_ = whole_end_;
+  checksum_.copy_from(whole_checksum_);
+  noted_time_ = 0;
+  Status cut = part_->truncate(end_.size);
   measure();
   return cut;
 }

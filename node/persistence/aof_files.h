@@ -12,6 +12,7 @@
 
 #include "node/config/config.h"
 #include "node/files/new_file.h"
+#include "node/persistence/aof_checksum.h"
 #include "node/persistence/manifest.h"
 #include "node/persistence/mark.h"
 
@@ -56,11 +57,12 @@ class AofFiles {
   Status install_base(files::NewFile& base, int64_t first_part);
   Status mark_end(int64_t offset);
 
-  // After an error, cut_back() to the end of a command allows another attempt.
-  Status append(std::string_view commands);
+  // `is_last`: the bytes end a write, and the line with the checksum is added to them. After an error, cut_back() to
+  // the end of the last write allows another attempt.
+  Status append(std::string& commands, bool is_last);
   // Before append(): a line with the Unix time, unless the last such line of this part has the same.
   Status note_time(int64_t seconds);
-  Status cut_back(int64_t offset);
+  Status cut_back();
   Status check_room() { return part_->check_room(); }
 
   // To remove a large file takes long, so another thread does it between these two.
@@ -75,6 +77,7 @@ class AofFiles {
   Status remove_leftovers(bool has_manifest);
   Manifest::Entry unused_name(int64_t& sequence, std::string_view kind);
   std::string unlisted_path(const Manifest::Entry& part) const { return names_.path("temp-" + part.name); }
+  Status append_bytes(std::string_view bytes);
   Status keep_listed_files();
   Status name_files(files::NewFile& base, const std::string& base_name);
   Status write_first_manifest(Manifest next, files::NewFile& base);
@@ -94,8 +97,14 @@ class AofFiles {
   int64_t part_sequence_ = 0;
 
   std::unique_ptr<files::File> part_;
-  int64_t part_offset_ = 0;
-  uint64_t part_head_ = 0;  // bytes of its mark and of its times
+  struct PartEnd {
+    uint64_t size = 0;
+    int64_t offset = 0;
+  };
+  PartEnd end_;
+  PartEnd whole_end_;  // of the last write
+  AofChecksum checksum_;
+  AofChecksum whole_checksum_;
   int64_t noted_time_ = 0;
   bool part_is_empty_ = false;
   uint64_t size_ = 0;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "node/commands/log_notes.h"
+#include "node/persistence/aof_checksum.h"
 #include "node/resp/buffer.h"
 
 namespace guccho::persistence {
@@ -96,11 +97,13 @@ class Replay {
   }
 
   void skip(int64_t command_bytes) { skipped_ = command_bytes; }
+  void on_wrong_checksum(WrongChecksum wanted) { stops_at_wrong_checksum_ = wanted == WrongChecksum::kStops; }
 
   Result<Replayed> run() {
     while (position_ + input_.size() < end_) {
       Status s = read_more();
       if (s) s = take_all();
+      if (s && has_stopped()) return result_;
       if (s && open_.length >= kLongArgument) s = take_long_set();
       if (s) s = target_.pace();
       if (!s) return fail(s.error().text);
@@ -111,6 +114,8 @@ class Replay {
 
  private:
   std::unexpected<Error> bad(std::string_view why) const { return fail(fmt::format("offset {}: {}", position_, why)); }
+
+  bool has_stopped() const { return stops_at_wrong_checksum_ && !result_.wrong_checksum.empty(); }
 
   Status read_exactly(uint64_t at, char* into, size_t size) const {
     for (size_t done = 0; done < size;) {
@@ -154,11 +159,13 @@ class Replay {
     if (!options.empty() && !keeps_expiry && !expires) return {};
 
     const std::string_view empty[] = {"SET", args_[1], "", "KEEPTTL"};
+    checksum_.add(input_.view().substr(0, open_at_ - position_));
     if (command_bytes_ >= skipped_) {
       target_.command(position_, std::span(empty).first(keeps_expiry ? 4 : 3));
       if (Status s = write_value_in_pieces(args_[1]); !s) return s;
       if (expires) target_.command(position_, std::array{std::string_view("PEXPIREAT"), args_[1], options[1]});
     }
+    checksum_.add(std::string_view(tail).substr(0, tail.size() - rest.size()));
     has_write_ = true;
     const uint64_t size = value_end + tail.size() - rest.size() - position_;
     const uint64_t unread = size - input_.size();
@@ -182,7 +189,9 @@ class Replay {
     };
     Status written = write(open_.length - 1, 1);
     for (uint64_t offset = 0; written && offset < open_.length; offset += piece.size()) {
-      written = write(offset, std::min<uint64_t>(piece.size(), open_.length - offset));
+      const size_t size = std::min<uint64_t>(piece.size(), open_.length - offset);
+      written = write(offset, size);
+      checksum_.add({piece.data(), size});
     }
     return written;
   }
@@ -197,7 +206,7 @@ class Replay {
   }
 
   Status take_all() {
-    while (!input_.empty()) {
+    while (!input_.empty() && !has_stopped()) {
       std::string_view rest = input_.view();
       const bool is_note = rest[0] == '#';
       const Parsed parsed = is_note ? take_note(rest) : take_command(rest, args_, open_);
@@ -209,6 +218,7 @@ class Replay {
       }
       if (Status s = size >= kLongArgument ? target_.make_room(size) : Status(); !s) return bad(s.error().text);
       if (Status s = is_note ? Status() : pass_command(); !s) return s;
+      if (!is_note) checksum_.add(input_.view().substr(0, size));
       input_.consume(size);
       passed(size, is_note);
       if (size >= kLongArgument) shrink_input();
@@ -227,8 +237,19 @@ class Replay {
     const size_t end = in.substr(0, kLongestLine).find("\r\n");
     if (end == std::string_view::npos) return in.size() < kLongestLine ? Parsed::kShort : Parsed::kBad;
     if (in.starts_with(kEndLine)) result_.end_mark = parse_count(in.substr(0, end).substr(kEndLine.size()));
+    if (in.starts_with(kSumLine)) check_sum(in.substr(0, end));
     in.remove_prefix(end + 2);
     return Parsed::kWhole;
+  }
+
+  void check_sum(std::string_view line) {
+    if (!result_.wrong_checksum.empty()) return;
+    if (checksum_.matches(line)) {
+      checked_up_to_ = position_ + line.size() + 2;
+      return;
+    }
+    result_.wrong_checksum = fmt::format(
+        "offset {}: the commands from there up to offset {} do not match their checksum", checked_up_to_, position_);
   }
 
   Status pass_command() {
@@ -254,6 +275,7 @@ class Replay {
     std::string_view rest = input_.view();
     if (take_command(rest, args_, open_) != Parsed::kShort) return false;
     if (rest.contains(fmt::format("\r\n{}", kEndLine))) return true;
+    rest.remove_suffix(last_sum_line(rest).value_or(LastSumLine()).size);
     const size_t last = rest.rfind("\r\n*");
     if (last == std::string_view::npos) return false;
     rest.remove_prefix(last + 2);
@@ -274,15 +296,19 @@ class Replay {
   bool has_write_ = false;  // in the command or transaction that is being read
   int64_t skipped_ = 0;
   int64_t command_bytes_ = 0;
+  AofChecksum checksum_;
+  uint64_t checked_up_to_ = position_;
+  bool stops_at_wrong_checksum_ = false;
   Replayed result_;
 };
 
 Result<Replayed> replay_file(const files::Readable& file, uint64_t begin, int64_t skipped, dataset::LoadTarget& target,
-                             const dataset::OnProgress& progress) {
+                             const dataset::OnProgress& progress, WrongChecksum wrong_checksum) {
   const Result<uint64_t> end = size_without_zeros(file, begin);
   if (!end) return fail(end.error().text);
   Replay replay(file.descriptor.get(), begin, *end, target, progress);
   replay.skip(skipped);
+  replay.on_wrong_checksum(wrong_checksum);
   Result<Replayed> replayed = replay.run();
   if (Status applied = target.finish_file(); !applied) return fail(applied.error().text);
   return replayed;
@@ -306,16 +332,18 @@ int64_t estimate_end(const files::Readable& file, const Mark& mark) {
     if (const std::optional<int64_t> offset = parse_count(number.substr(0, number.size() - 2))) return *offset;
   }
   const uint64_t mark_line = kMarkLine.size() + print_mark(mark).size() + 2;
-  return mark.offset + static_cast<int64_t>(file.size - std::min(file.size, mark_line));
+  const int64_t bound = mark.offset + static_cast<int64_t>(file.size - std::min(file.size, mark_line));
+  const std::optional<LastSumLine> line = last_sum_line(end);
+  return line && line->offset >= mark.offset && line->offset <= bound ? line->offset : bound;
 }
 
 Result<Replayed> replay(const files::Readable& file, uint64_t begin, dataset::LoadTarget& target,
-                        const dataset::OnProgress& progress) {
-  return replay_file(file, begin, 0, target, progress);
+                        const dataset::OnProgress& progress, WrongChecksum wrong_checksum) {
+  return replay_file(file, begin, 0, target, progress, wrong_checksum);
 }
 
 Result<Replayed> replay_from(const files::Readable& file, int64_t skipped, dataset::LoadTarget& target) {
-  return replay_file(file, 0, skipped, target, [](size_t) { return Status(); });
+  return replay_file(file, 0, skipped, target, [](size_t) { return Status(); }, WrongChecksum::kIsPassed);
 }
 
 Result<int64_t> count_command_bytes(const files::Readable& file) {
@@ -327,7 +355,7 @@ Result<int64_t> count_command_bytes(const files::Readable& file) {
     Status pace() override { return {}; }
     Status finish_file() override { return {}; }
   } nobody;
-  const Result<Replayed> replayed = replay(file, 0, nobody, [](size_t) { return Status(); });
+  const Result<Replayed> replayed = replay_from(file, 0, nobody);
   if (!replayed) return fail(replayed.error().text);
   return replayed->command_bytes;
 }

@@ -119,9 +119,9 @@ bool AofWriter::write_until(Lock& lock, int64_t end) {
     buffer_.assign(log_.read(at, end).substr(0, kMostCopied));
     const bool notes_time = at == written_ && at < end && timestamps_.load();
     at += std::ssize(buffer_);
-    const Status wrote = on_disk(lock, [this, &room, notes_time] {
+    const Status wrote = on_disk(lock, [this, &room, notes_time, is_last = at == end] {
       Status s = notes_time ? files_.note_time(wall_now().time_since_epoch().count() / 1000) : Status();
-      if (s && !buffer_.empty()) s = files_.append(buffer_);
+      if (s && !buffer_.empty()) s = files_.append(buffer_, is_last);
       room = files_.check_room();
       return s;
     });
@@ -130,7 +130,7 @@ bool AofWriter::write_until(Lock& lock, int64_t end) {
     failure_ = wrote.error().text;
     retry_at_ = monotonic_now() + kSecond;
     publish();
-    const Status cut = on_disk(lock, [this, whole = written_] { return files_.cut_back(whole); });
+    const Status cut = on_disk(lock, [this] { return files_.cut_back(); });
     if (attempt == attempt_ && (!cut || !attached_ || !promised_)) stop_following(wrote.error().text);
     return false;
   } while (at < end);

@@ -10,10 +10,23 @@ namespace guccho::persistence {
 Persistence::Persistence(Host& node)
     : node_(node),
       aof_(files::system_disk(), AofNames(*node.config()), node.replication_log(), [&node] { node.aof_advanced(); }),
-      set_aside_(files::system_disk(), node.config()->dir),
+      set_aside_(files::system_disk(), node.config()->dir, [this] { return set_aside_limits(); }),
       saver_(node, files::system_disk(), aof_, set_aside_),
       last_copies_(node, files::system_disk(), set_aside_, aof_, saver_),
       kept_boot_(files::system_disk(), AofNames(*node.config())) {}
+
+// The data in memory and the AOF are each about as large as a snapshot, or larger.
+SetAsideLimits Persistence::set_aside_limits() const {
+  const auto config = node_.config();
+  uint64_t snapshot = 0;
+  for (const store::Keyspace* keyspace : node_.keyspaces()) snapshot += keyspace->used_bytes();
+  if (aof_.synced() >= 0) snapshot = std::min(snapshot, aof_.facts().size);
+  const unsigned data_files = (config->appendonly ? 1U : 0U) + (config->save.empty() ? 0U : 1U);
+  return {.max_copies = config->set_aside_copies,
+          .max_age = config->set_aside_max_age,
+          .max_bytes = config->set_aside_max_bytes,
+          .bytes_of_sync = snapshot * (1 + data_files)};
+}
 
 Result<uint64_t> Persistence::open() {
   const auto config = node_.config();
@@ -52,8 +65,9 @@ Result<Restored> Persistence::load() {
     log::notice("Loading: {} of {} MB, {} keys", loaded >> 20, sources_.bytes() >> 20, node_.key_count());
     return {};
   };
+  const Tolerance tolerance{node_.config()->aof_load_truncated, node_.config()->aof_load_wrong_checksum};
   dataset::Loader loader(node_, loader_wakeup_, [] {});
-  Result<Restored> restored = restore(sources_, node_.config()->aof_load_truncated, loader, progress);
+  Result<Restored> restored = restore(sources_, tolerance, loader, progress);
   if (restored && restored->from_aof && !restored->replication_id.empty() && node_.config()->appendonly) {
     restored->boot = kept_boot_.read(sources_.last_era, restored->offset);
   }
@@ -84,6 +98,7 @@ Status Persistence::begin(const Restored& restored) {
   if (restored.from_aof) {
     Status resumed = aof_.resume(restored.last_part_size, restored.offset);
     if (resumed && restored.boot != 0) keep_boot(restored.boot);
+    if (resumed && restored.had_wrong_checksum) saver_.rewrite();  // so that the next start needs no directive
     return resumed;
   }
   if (!sources.dump) return saver_.write_empty_base();

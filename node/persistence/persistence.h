@@ -42,6 +42,7 @@ class Persistence {
   AofWriter& aof() { return aof_; }
   const AofWriter& aof() const { return aof_; }
   Saver& saver() { return saver_; }
+  SetAsideFolder& set_aside() { return set_aside_; }
   LastCopies& last_copies() { return last_copies_; }
   void reconfigure(const config::Config& old, const config::Config& fresh);
   void watch();
@@ -59,6 +60,8 @@ class Persistence {
   metrics::PersistencePart measure() const;
 
  private:
+  SetAsideLimits set_aside_limits() const;
+
   Host& node_;
   AofWriter aof_;
   SetAsideFolder set_aside_;

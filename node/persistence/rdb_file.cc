@@ -1,13 +1,17 @@
 // The head with our mark, and copying.
 #include "node/persistence/rdb_file.h"
 
+#include <algorithm>
+#include <iterator>
+
 namespace guccho::persistence {
 
-rdb::StreamWriter& RdbFile::begin(const dataset::Summary& summary, const Mark& mark) {
+rdb::StreamWriter& RdbFile::begin(const dataset::Summary& summary, const Mark& mark, rdb::AuxFields more) {
   rdb::AuxFields fields = dataset::replication_fields(mark.replication_id, mark.offset);
   Mark own = mark;
   own.lineage = {};  // the summary has the whole history
   fields.emplace_back(kMarkField, print_mark(own));
+  std::ranges::move(more, std::back_inserter(fields));
   summary.write(writer_, fields);
   return writer_;
 }

@@ -16,7 +16,7 @@ class RdbFile final : public files::NewFile, private rdb::ByteSink {
       : NewFile(disk, directory, temporary_name), writer_(*this, checksum) {}
 
   // Writes the head; the keys go to the writer that it returns.
-  rdb::StreamWriter& begin(const dataset::Summary& summary, const Mark& mark);
+  rdb::StreamWriter& begin(const dataset::Summary& summary, const Mark& mark, rdb::AuxFields more = {});
   // Instead: the bytes of another RDB file. Calls `between` after each chunk.
   Status copy(int fd, const std::function<void()>& between);
 

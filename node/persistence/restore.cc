@@ -107,7 +107,8 @@ bool aof_continues_dump(const BothFiles& both) {
 
 class Restorer {
  public:
-  Restorer(dataset::LoadTarget& target, const dataset::OnProgress& progress) : target_(target), progress_(progress) {}
+  Restorer(dataset::LoadTarget& target, const dataset::OnProgress& progress, WrongChecksum wrong_checksum)
+      : target_(target), progress_(progress), wrong_checksum_(wrong_checksum) {}
 
   Status load_dump(const files::Readable& file) {
     if (const Result<uint64_t> end = load_rdb(file); !end) return fail(end.error().text);
@@ -144,10 +145,17 @@ class Restorer {
     const Result<Replayed> replayed = load_commands(file, 0, why_whole);
     if (!replayed) return fail(replayed.error().text);
     restored.last_part_size = replayed->whole_size;
+    // A file that has lost all its bytes leaves the history of the files before it.
+    if (!mark && replayed->command_bytes == 0) {
+      restored.origin = Origin();
+      restored.complete = false;
+      if (restored.history.is_known()) next_offset_ = restored.offset;
+      return {};
+    }
     const int64_t end = (mark ? mark->offset : restored.offset) + replayed->command_bytes;
     // A primary of ours writes no such SELECT: redis-server has appended to its file.
     const bool ours = mark && !(replayed->selects && mark->origin.generation != 0);
-    const bool unedited = ours && replayed->end_mark.value_or(end) == end;
+    const bool unedited = ours && replayed->end_mark.value_or(end) == end && !restored.had_wrong_checksum;
     // More replicas know the older ID, which holds as long as nothing was written under the newer one.
     const bool keeps_id = unedited && !restored.replication_id.empty() && end == restored.offset;
     if (!keeps_id) restored.replication_id = unedited ? mark->replication_id : "";
@@ -176,8 +184,17 @@ class Restorer {
   }
 
   Result<Replayed> load_commands(const files::Readable& file, uint64_t begin, std::string_view why_whole) {
-    Result<Replayed> replayed = replay(file, begin, target_, progress_);
+    Result<Replayed> replayed = replay(file, begin, target_, progress_, wrong_checksum_);
     if (!replayed) return bad_file(file, replayed.error().text);
+    if (const std::string& wrong = replayed->wrong_checksum; !wrong.empty()) {
+      if (wrong_checksum_ == WrongChecksum::kStops) {
+        return bad_file(file, wrong +
+                                  " (if a replica has the data, move this node's data files away. To load an edited "
+                                  "file all the same, set aof-load-wrong-checksum yes)");
+      }
+      log::warning("'{}': {}. They are loaded, since aof-load-wrong-checksum is yes.", file.path, wrong);
+      restored.had_wrong_checksum = true;
+    }
     if (replayed->whole_size == file.size) return replayed;
     const std::string torn =
         fmt::format("offset {}: the file ends inside a command or a transaction", replayed->whole_size);
@@ -188,6 +205,7 @@ class Restorer {
 
   dataset::LoadTarget& target_;
   const dataset::OnProgress& progress_;
+  const WrongChecksum wrong_checksum_;
   std::optional<int64_t> next_offset_;
 };
 
@@ -248,14 +266,14 @@ Result<Sources> choose_sources(const config::Config& config, bool with_dump) {
   return choice.takes_aof ? std::move(*aof) : std::move(dump);
 }
 
-Result<Restored> restore(const Sources& sources, bool may_be_torn, dataset::LoadTarget& target,
+Result<Restored> restore(const Sources& sources, Tolerance tolerance, dataset::LoadTarget& target,
                          const dataset::OnProgress& progress) {
-  Restorer restorer(target, progress);
+  Restorer restorer(target, progress, tolerance.wrong_checksum ? WrongChecksum::kIsPassed : WrongChecksum::kStops);
   Status loaded;
   if (sources.dump) loaded = restorer.load_dump(*sources.dump);
   if (sources.base) loaded = restorer.load_base(*sources.base);
   for (const files::Readable& part : sources.parts) {
-    const std::string_view of_last = may_be_torn ? "" : "aof-load-truncated is no";
+    const std::string_view of_last = tolerance.torn_end ? "" : "aof-load-truncated is no";
     if (loaded) loaded = restorer.load_part(part, &part == &sources.parts.back() ? of_last : "only the last file may");
   }
   if (!loaded) return fail(loaded.error().text);

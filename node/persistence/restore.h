@@ -41,10 +41,17 @@ struct Restored {
   uint64_t last_part_size = 0;  // without a torn end
   uint64_t boot = 0;            // see kept_boot.h; 0: none
   timelines::TimelineHistory history;
+  bool had_wrong_checksum = false;
+};
+
+// Which flaws of an AOF a start accepts.
+struct Tolerance {
+  bool torn_end = false;
+  bool wrong_checksum = false;
 };
 
 // The error names file, offset and reason.
-Result<Restored> restore(const Sources& sources, bool may_be_torn, dataset::LoadTarget& target,
+Result<Restored> restore(const Sources& sources, Tolerance tolerance, dataset::LoadTarget& target,
                          const dataset::OnProgress& progress);
 
 }  // namespace guccho::persistence

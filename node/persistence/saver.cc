@@ -76,7 +76,7 @@ void Saver::run() {
     run_save();
     run_rewrite();
     run_set_aside();
-    set_aside_.review(*node_.config());
+    set_aside_.review();
   }
 }
 
@@ -124,7 +124,7 @@ void Saver::run_save() {
   const std::string earlier_error = saves_.error;
   lock.unlock();
 
-  const auto fill = std::bind_front(&Saver::write_snapshot, this);
+  const auto fill = [this](RdbFile& file, const std::function<Mark()>& at_cut) { return write_snapshot(file, at_cut); };
   const Status saved = reason == Reason::kReload ? reload() : write_marked_dump(reason == Reason::kExit, fill);
 
   lock.lock();
@@ -164,23 +164,20 @@ void Saver::run_rewrite() {
 
 // A copy that is interrupted stays ordered.
 void Saver::run_set_aside() {
-  const std::string name = set_aside_.ordered_copy();
+  const SetAsideFolder::Order order = set_aside_.ordered_copy();
   std::unique_lock lock(mutex_);
-  if (name.empty() || suspended_ || reason_ == Reason::kExit) return;
+  if (order.name.empty() || suspended_ || reason_ == Reason::kExit) return;
   interrupted_.store(false);
   lock.unlock();
 
-  const Status written = set_aside_.add(name, [&] { return write_copy(name); });
+  const Status written = set_aside_.add(order.name, [&] { return write_copy(order); });
 
   lock.lock();
   last_sign_.reset();
   lock.unlock();
   wakeup_.notify();  // the job may have taken the wake-up of another order
   if (!written && interrupted_.load()) return;
-  if (written) {
-    log::warning("CopySetAside: the primary lacks data of this node. The whole copy is in '{}/{}'.", set_aside_.path(),
-                 name);
-  }
+  if (written) set_aside_.report(order);
   set_aside_.end_copy(written);
 }
 

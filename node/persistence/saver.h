@@ -71,12 +71,12 @@ class Saver {
   void run_save();
   void run_rewrite();
   void run_set_aside();
-  Status write_copy(const std::string& name);
+  Status write_copy(const SetAsideFolder::Order& order);
   Status write_dump(const std::function<Status(RdbFile&)>& fill);
   // `fill` writes the data of a cut that it makes, and gets the mark by calling its second argument at that cut.
   Status write_marked_dump(bool complete, const std::function<Status(RdbFile&, const std::function<Mark()>&)>& fill);
   Status write_base(const std::function<Status(RdbFile&)>& fill);
-  Status write_snapshot(RdbFile& file, const std::function<Mark()>& at_cut);
+  Status write_snapshot(RdbFile& file, const std::function<Mark()>& at_cut, rdb::AuxFields more = {});
   Status reload();
   Status wait_for_cut(const std::shared_ptr<dataset::Snapshot>& snapshot);
   void begin_job(JobHistory& job);

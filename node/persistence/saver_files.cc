@@ -89,10 +89,12 @@ Status Saver::write_base(const std::function<Status(RdbFile&)>& fill) {
   return installed;
 }
 
-Status Saver::write_copy(const std::string& name) {
-  RdbFile file(disk_, set_aside_.path(), "temp-copy", node_.config()->rdbchecksum);
-  const Status filled = file.status() ? write_snapshot(file, [this] { return aof_.mark(); }) : file.status();
-  return filled ? file.commit(name) : filled;
+Status Saver::write_copy(const SetAsideFolder::Order& order) {
+  RdbFile file(disk_, set_aside_.path(), "temp-copy", true);
+  set_aside_.limit(file);
+  const Status filled =
+      file.status() ? write_snapshot(file, [this] { return aof_.mark(); }, order.fields()) : file.status();
+  return filled ? file.commit(order.name) : filled;
 }
 
 Status Saver::wait_for_cut(const std::shared_ptr<dataset::Snapshot>& snapshot) {
@@ -107,7 +109,7 @@ Status Saver::wait_for_cut(const std::shared_ptr<dataset::Snapshot>& snapshot) {
   return fail("interrupted");
 }
 
-Status Saver::write_snapshot(RdbFile& file, const std::function<Mark()>& at_cut) {
+Status Saver::write_snapshot(RdbFile& file, const std::function<Mark()>& at_cut, rdb::AuxFields more) {
   Mark mark;
   const auto snapshot = std::make_shared<dataset::Snapshot>(
       rdb::WriteOptions{node_.config()->rdbcompression}, [&](const dataset::Summary&) { mark = at_cut(); }, wakeup_);
@@ -118,7 +120,7 @@ Status Saver::write_snapshot(RdbFile& file, const std::function<Mark()>& at_cut)
     last_sign_ = monotonic_now();
   };
   show(snapshot);
-  rdb::StreamWriter& writer = file.begin(snapshot->summary(), mark);
+  rdb::StreamWriter& writer = file.begin(snapshot->summary(), mark, std::move(more));
   Result<bool> finished = snapshot->pump(writer);
   while (finished && !*finished && file.status()) {
     show(snapshot);

@@ -118,6 +118,13 @@ void StreamWriter::write(std::string_view bytes) {
   sink_.write(bytes);
 }
 
+std::string aux_record(std::string_view name, std::string_view value) {
+  std::string out(1, static_cast<char>(Opcode::kAux));
+  append_string(out, name, false);
+  append_string(out, value, false);
+  return out;
+}
+
 std::string select_record(Database database) {
   std::string out;
   append_opcode(out, Opcode::kSelectDb);

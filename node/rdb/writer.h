@@ -30,6 +30,9 @@ void append_entry(std::string& out, const store::Entry& entry, const WriteOption
 // What makes the following records those of a database. A stream may change between databases any number of times.
 std::string select_record(Database database);
 
+// An auxiliary field, which may stand between any two records.
+std::string aux_record(std::string_view name, std::string_view value);
+
 // The same in steps, for a value that comes in parts (store::SnapshotSink): everything up to the number of elements or
 // blocks, then these, then the tail. append_head() returns what is needed later and may not be the value's own any more
 // then.

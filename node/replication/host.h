@@ -64,8 +64,8 @@ class Host : public virtual dataset::Host {
   virtual void keep_boot(uint64_t boot) = 0;
   virtual bool erase_kept_boot() = 0;
   // Sets aside what a full sync would destroy. See persistence/last_copies.h.
-  virtual Result<bool> prepare_full_sync(const timelines::Remainder& remainder,
-                                         const std::function<void()>& between) = 0;
+  virtual Result<std::optional<discard::Permit>> prepare_full_sync(const timelines::Remainder& remainder,
+                                                                   const std::function<void()>& between) = 0;
   virtual bool is_setting_copy_aside() const = 0;
   // Around the load of a full sync. `fd` is its payload, or -1 when the load failed. The second call waits for the
   // disk.

@@ -98,10 +98,10 @@ class PrimaryLink final : public EventHandler {
   bool take_answer(const std::string& line);
   void take_psync_reply(std::string_view line);
   void continue_stream(const std::string& replication_id, const timelines::TimelineHistory& history);
-  // Returns false, and ends the link, if the sync is refused or the copy is not set aside yet.
-  bool may_replace_data();
+  // Returns nullopt, and ends the link, if the sync is refused or the copy is not set aside yet.
+  std::optional<discard::Permit> ask_to_replace_data();
   void take_transfer();
-  void finish_transfer();
+  void finish_transfer(discard::Permit permit);
   void begin_client();
   void take_stream();
   void take_order(std::span<const std::string_view> request);
@@ -147,6 +147,7 @@ class PrimaryLink final : public EventHandler {
   std::string new_replid_;
   int64_t new_offset_ = 0;
   timelines::TimelineHistory new_history_;
+  std::optional<discard::Permit> permit_;  // to replace the data by this transfer
   std::unique_ptr<Transfer> transfer_;
   uint64_t transfer_read_ = 0;  // of the last one, or of that which runs
 

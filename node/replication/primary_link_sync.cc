@@ -148,27 +148,27 @@ void PrimaryLink::continue_stream(const std::string& replication_id, const timel
   thread_.publish_status();
 }
 
-bool PrimaryLink::may_replace_data() {
+std::optional<discard::Permit> PrimaryLink::ask_to_replace_data() {
   Host& node = thread_.node;
   const auto view = node.view();
   const cluster::NodeView* n = view->find(primary_);
   if (n != nullptr &&
       cluster::decide_full_sync(view->held, primary_, n->generation) != cluster::SyncDecision::kAccept) {
     disconnect("refused: the primary restarted without the data that we hold of it");
-    return false;
+    return std::nullopt;
   }
   const timelines::Remainder remainder =
       timelines::remainder_of(node.timeline_history(), new_history_, view->released_root);
   if (remainder != timelines::Remainder()) dealer_.wait_until_applied();
-  const Result<bool> is_ready = node.prepare_full_sync(remainder, [this] { say_alive(); });
-  if (!is_ready) back_off(is_ready.error().text);
-  if (is_ready == false) {
+  const auto permit = node.prepare_full_sync(remainder, [this] { say_alive(); });
+  if (!permit) back_off(permit.error().text);
+  if (permit && !*permit) {
     // A lack of room stays the reason while the node tries again.
     const std::string earlier = sync_error_;
     disconnect("this node first sets its copy aside");
     if (earlier.starts_with("CopyNotSetAside")) sync_error_ = earlier;
   }
-  return is_ready == true;
+  return permit.value_or(std::nullopt);
 }
 
 void PrimaryLink::take_psync_reply(std::string_view line) {
@@ -184,7 +184,8 @@ void PrimaryLink::take_psync_reply(std::string_view line) {
                          : timelines::TimelineHistory::with_unknown_root(timelines::name_of(new_replid_), end);
   transfer_read_ = 0;
   state_ = State::kTransfer;  // the primary expects signs of life from here on
-  if (!may_replace_data()) return;
+  permit_ = ask_to_replace_data();
+  if (!permit_) return;
   Result<int> fd = thread_.node.data_dir().temporary();
   if (!fd) return back_off(fd.error().text);
   transfer_ = std::make_unique<Transfer>(*fd);
@@ -197,10 +198,10 @@ void PrimaryLink::take_transfer() {
   const Result<bool> complete = transfer_->take(in_);
   if (!complete) return back_off(complete.error().text);
   transfer_read_ = transfer_->bytes();
-  if (*complete) finish_transfer();
+  if (*complete && permit_) finish_transfer(*permit_);
 }
 
-void PrimaryLink::finish_transfer() {
+void PrimaryLink::finish_transfer(discard::Permit permit) {
   Host& node = thread_.node;
   log::notice("Transfer complete ({} bytes): checking and loading", transfer_read_);
   const auto between = [this] { say_alive(); };
@@ -227,12 +228,12 @@ void PrimaryLink::finish_transfer() {
   };
   if (transfer_read_ <= dataset::kLoadedAtOnce) {
     node.run_exclusively([&] {
-      loaded = dataset::replace_data_at_once(node, transfer_->fd());
+      loaded = dataset::replace_data_at_once(node, permit, transfer_->fd());
       begin_stream();
     });
   } else {
     node.set_loading(true);
-    loaded = dataset::replace_data(node, thread_.wakeup, transfer_->fd(), between);
+    loaded = dataset::replace_data(node, permit, thread_.wakeup, transfer_->fd(), between);
     node.run_exclusively(begin_stream);
   }
   const std::unique_ptr<Transfer> payload = std::move(transfer_);
@@ -242,7 +243,7 @@ void PrimaryLink::finish_transfer() {
     // What we had is gone and what came is not whole: hold nothing rather than half.
     node.set_loading(true);
     node.run_exclusively([&] {
-      node.clear_data();
+      node.clear_data(permit);
       node.replication_log().deactivate();
     });
     follower_.set_diverged(true);

@@ -21,9 +21,9 @@ guccho_library(guccho_runtime
           worker/upkeep/key_lists.cc worker/nested_turn.cc worker/node_state.cc worker/worker.cc worker/workers.cc
           worker/upkeep/index_memory.cc worker/upkeep/search_parts.cc worker/upkeep/searches.cc worker/node_search.cc
           worker/replica_gate.cc
-          completeness.cc cluster_commands.cc data.cc diagnostics.cc exclusive.cc exec_requests.cc hand_over.cc host.cc huge_pages.cc
+          accept_thread.cc completeness.cc cluster_commands.cc data.cc diagnostics.cc exclusive.cc exec_requests.cc hand_over.cc host.cc huge_pages.cc
           listener.cc measure.cc memory_keeper.cc node.cc ports.cc outcome_commands.cc replica_commands.cc sessions.cc settings.cc
-          lock_commands.cc shutdown.cc single_job.cc users.cc
+          lock_commands.cc set_aside_commands.cc shutdown.cc single_job.cc users.cc
           control/cluster_config.cc control/control.cc control/control_link.cc control/control_wait.cc
           control/control_publish.cc control/state_writer.cc state/bus_outbox.cc state/cursors.cc
           state/shard_query.cc
@@ -47,8 +47,8 @@ guccho_library(guccho_runtime
           router/search/cluster_catalog.cc router/search/on_indexes.cc router/search/on_queries.cc router/search/procedures.cc
           router/search/search_job.cc
           router/router.cc
-  DEPS guccho_acl guccho_base guccho_bus guccho_cluster guccho_commands guccho_config guccho_dataset guccho_files
-       guccho_locks guccho_machine guccho_memory guccho_metrics guccho_migration guccho_net guccho_oplog guccho_outcomes
+  DEPS guccho_acl guccho_base guccho_bus guccho_cluster guccho_commands guccho_config guccho_dataset guccho_discard
+       guccho_files guccho_locks guccho_machine guccho_memory guccho_metrics guccho_migration guccho_net guccho_oplog guccho_outcomes
        guccho_hotkeys guccho_persistence guccho_pubsub guccho_rdb guccho_search guccho_indexer
        guccho_replication guccho_resp guccho_routing guccho_scripting guccho_slots guccho_store guccho_timelines)
 guccho_group_under(guccho_runtime router)

@@ -5,7 +5,6 @@
 
 #include "node/base/log.h"
 #include "node/commands/log_notes.h"
-#include "node/migration/slot_moves.h"
 #include "node/replication/replication.h"
 #include "node/runtime/node.h"
 
@@ -38,38 +37,10 @@ Status DataFiles::restore() {
                                                  .history = state_.log_history.current()});
     restoring_.store(false);
     state_.set_loading(false);
-    settle_foreign_keys(*restored);
   });
   log::notice("Ready to accept connections tcp: port {}, bus {}, {} worker(s), node id {}", state_.config()->port,
               node_.bus_port(), state_.workers.size(), state_.routes.view()->self().id.view());
   return {};
-}
-
-// Keys of other nodes' slots may be the only copy. Those that the last move left are deleted: the owner has them, as
-// the source that never gave them up, or as the target that synced its AOF before it took them. Those of slots that the
-// node lost during the load are set aside, as they would be a moment later, also if the partner has them. The others
-// stay.
-void DataFiles::settle_foreign_keys(const persistence::Restored& restored) {
-  const auto v = state_.view();
-  if (!v->self().is_primary()) return;
-  SlotSet foreign = SlotSet::where([&](Slot s) { return !v->owns(s) && state_.workers.keys_in_slot(s) > 0; });
-  for (const auto& moving : v->slots->importing) foreign.erase(moving.slot);
-  if (restored.from_aof && restored.origin.node == state_.routes.view()->self().id) {
-    const SlotSet moved = SlotSet::where([&](Slot s) {
-      return foreign.contains(s) && !taken_without_move_.contains(s) && v->owner_of(s) != nullptr &&
-             node_.slot_moves().was_last_partner(v->owner_of(s)->id);
-    });
-    drop_keys(moved);
-    foreign -= moved;
-  }
-  SlotSet taken = std::exchange(lost_while_restoring_, {});
-  taken &= foreign;
-  foreign -= taken;
-  if (!taken.empty()) set_keys_aside(taken);
-  node_.persistence().aof().log_grew();
-  if (foreign.empty()) return;
-  log::warning("The files have keys of {} slots that this node does not own. They are kept, and not served.",
-               foreign.size());
 }
 
 void DataFiles::mark_origin(const cluster::View& view) {
@@ -99,30 +70,20 @@ void DataFiles::flush_and_log() {
   if (!records.empty()) state_.log.append(0, records.view());
   state_.forget_transactions();
   state_.workers.all()[0]->executor().removing_all_keys();
-  state_.workers.flush_all();
+  state_.workers.flush_all(discard::pass_by_order());
   state_.log.note_write(0, state_.log.append(0, "*1\r\n$8\r\nFLUSHALL\r\n"));
   state_.host.log_grew();
 }
 
-void DataFiles::drop_keys(const SlotSet& slots) {
-  // While the files load, more of these keys may come: settle_foreign_keys() follows.
-  if (is_restoring()) lost_while_restoring_ |= slots;
-  if (!is_restoring()) state_.workers.drop_keys(slots);
-}
-
 // Keys that cannot be set aside stay. No client reaches them, and the operator reports them as ForeignKeys.
-void DataFiles::set_keys_aside(const SlotSet& slots) {
-  if (is_restoring()) {
-    taken_without_move_ |= slots;
-    return drop_keys(slots);
-  }
+void DataFiles::drop_keys(const SlotSet& slots, discard::Proof proof) {
   if (state_.locked_slots().intersects(slots)) state_.undo_all_tentative();
   const SlotSet with_keys =
       SlotSet::where([&](Slot s) { return slots.contains(s) && state_.workers.keys_in_slot(s) > 0; });
-  const Status kept = with_keys.empty() ? Status() : node_.persistence().last_copies().keep_slots(with_keys);
-  if (kept) return drop_keys(slots);
+  const auto permit = node_.persistence().last_copies().prepare_drop(with_keys, proof);
+  if (permit && *permit) return state_.workers.drop_keys(with_keys, **permit);
   log::warning("CopyNotSetAside: {}. This node keeps the keys of {} slots that it has lost, and does not serve them.",
-               kept.error().text, with_keys.size());
+               permit ? "" : permit.error().text, with_keys.size());
 }
 
 // ---- commands ----

@@ -26,10 +26,8 @@ class DataFiles final : public commands::FilesHost {
   // ---- inside the exclusive section ----
   // Erases all keys. The replication log and the files follow.
   void flush_and_log();
-  // Erases the keys of slots that another node owns now.
-  void drop_keys(const SlotSet& slots);
-  // The same for keys that the new owner may lack. They are written to a file first.
-  void set_keys_aside(const SlotSet& slots);
+  // Erases the keys of slots that another node owns now. Without a proof they are written to a file first.
+  void drop_keys(const SlotSet& slots, discard::Proof proof);
 
   void save(bool reload, commands::Deferred reply_to) override;
   commands::FileOrder save_in_background() override;
@@ -38,13 +36,9 @@ class DataFiles final : public commands::FilesHost {
   bool cancel_save() override;
 
  private:
-  void settle_foreign_keys(const persistence::Restored& restored);
-
   Node& node_;
   NodeState& state_;
   std::atomic<bool> restoring_{true};
-  SlotSet lost_while_restoring_;  // guarded by the exclusive section
-  SlotSet taken_without_move_;    // some of those; likewise
 };
 
 }  // namespace guccho::runtime

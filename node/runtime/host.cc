@@ -131,9 +131,9 @@ Status Host::load_index_catalog(std::string_view encoded) {
   return {};
 }
 
-void Host::clear_data() {
+void Host::clear_data(const discard::Permit& permit) {
   state_.forget_transactions();
-  state_.workers.flush_all();
+  state_.workers.flush_all(permit);
   state_.functions.flush();
   state_.search.set_catalog(search::Catalog::empty());
   state_.intake.set_mark({});
@@ -187,7 +187,8 @@ bool Host::erase_kept_boot() {
   return node_.persistence().erase_kept_boot();
 }
 
-Result<bool> Host::prepare_full_sync(const timelines::Remainder& remainder, const std::function<void()>& between) {
+Result<std::optional<discard::Permit>> Host::prepare_full_sync(const timelines::Remainder& remainder,
+                                                               const std::function<void()>& between) {
   return node_.persistence().last_copies().prepare_full_sync(remainder, between);
 }
 

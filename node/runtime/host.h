@@ -84,7 +84,7 @@ class Host final : public migration::Host, public replication::Host, public pers
   void request_cut(std::function<void()> work) override;
   std::string function_records() override;
   Status load_library(std::string_view code) override;
-  void clear_data() override;
+  void clear_data(const discard::Permit& permit) override;
   IntakeMark intake_mark() const override;
   void set_intake_mark(const IntakeMark& mark) override;
   std::string checkpoints() const override;
@@ -98,7 +98,8 @@ class Host final : public migration::Host, public replication::Host, public pers
   bool must_pause_stream() const override;
   void keep_boot(uint64_t boot) override;
   bool erase_kept_boot() override;
-  Result<bool> prepare_full_sync(const timelines::Remainder& remainder, const std::function<void()>& between) override;
+  Result<std::optional<discard::Permit>> prepare_full_sync(const timelines::Remainder& remainder,
+                                                           const std::function<void()>& between) override;
   bool is_setting_copy_aside() const override;
   void before_full_sync() override;
   replication::SharedOutcomes& outcomes() override { return state_.outcomes; }

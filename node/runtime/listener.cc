@@ -17,7 +17,7 @@
 namespace guccho::runtime {
 namespace {
 
-// Connections taken in one turn, so that a flood of them does not starve commands; as redis-server.
+// Connections taken in one turn, so that a flood of them on one port does not starve the others.
 constexpr int kAcceptsPerTurn = 1000;
 
 constexpr const char* kProtected =
@@ -55,7 +55,7 @@ Listener::Listener(NodeState& node, int fd, PortKind kind, uint16_t outside_port
 void Listener::refuse(int fd, const char* text) {
   (void)!::send(fd, text, std::strlen(text), MSG_NOSIGNAL | MSG_DONTWAIT);
   close(fd);
-  node_.workers.at(0).stats().connections_rejected.add();
+  node_.workers.at(0).stats().connections_rejected.add();  // no other thread adds to it
 }
 
 void Listener::accepted(const net::Accepted& peer) {
@@ -75,11 +75,9 @@ void Listener::accepted(const net::Accepted& peer) {
   auto stream = std::make_shared<net::Stream>(accept_client(peer.fd, kind_, *config, node_));
   Worker& worker = node_.workers.at(next_worker_);
   next_worker_ = static_cast<uint16_t>((next_worker_ + 1) % node_.workers.size());
-  const auto adopt = [&worker, stream, peer, router = is_router(kind_), outside = outside_port_ != 0] {
+  worker.post([&worker, stream, peer, router = is_router(kind_), outside = outside_port_ != 0] {
     worker.clients().adopt(std::move(*stream), peer, router, outside);
-  };
-  if (&worker == &node_.workers.at(0)) return adopt();
-  worker.post(adopt);
+  });
 }
 
 }  // namespace guccho::runtime

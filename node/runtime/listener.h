@@ -1,4 +1,4 @@
-// The listening sockets for clients: accepts on worker 0's loop and deals connections out to the workers in turn.
+// The listening sockets for clients: each deals the connections of the accepting thread out to the workers in turn.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,6 @@ class Listener final : public net::Acceptor {
   Listener(NodeState& node, int fd, PortKind kind, uint16_t outside_port = 0);
   PortKind kind() const { return kind_; }
   uint16_t outside_port() const { return outside_port_; }
-  bool serves_clients() const override { return true; }
 
  private:
   void accepted(const net::Accepted& peer) override;

@@ -24,7 +24,6 @@ Node::Node(NodeOptions options) : options_(std::move(options)) {
 
 Node::~Node() {
   stop_threads();
-  ports_.close();
   slot_moves_.reset();
   migrations_.reset();
   replication_.reset();
@@ -90,6 +89,10 @@ Status Node::load_cluster_state() {
     return {};
   }
   Result<cluster::PersistedState> state = cluster::PersistedState::parse(*text, own_text);
+  if (!state && cluster::PersistedState::parse(*text, "")) {
+    return fail("'" + data_dir_.file(Control::own_file(name)) + "': " + state.error().text +
+                " (remove only this file: the node keeps its ID and its data, and asks its peers for the rest)");
+  }
   if (!state) {
     return fail("cluster-config-file: '" + data_dir_.file(name) + "': " + state.error().text +
                 " (restore the file from a backup, or remove it to start as a new, empty node)");
@@ -107,6 +110,8 @@ void Node::run() {
 
 void Node::stop_threads() {
   state_.shutdown.end(ShutdownState::Phase::kEnding);
+  ports_.close();
+  set_aside_commands_.stop();
   host_.snapshots().close();
   persistence_.saver().stop();
   if (slot_moves_) slot_moves_->stop();  // needs the workers, as the next one does

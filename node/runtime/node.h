@@ -20,6 +20,7 @@
 #include "node/runtime/ports.h"
 #include "node/runtime/replica_commands.h"
 #include "node/runtime/sessions.h"
+#include "node/runtime/set_aside_commands.h"
 #include "node/runtime/settings.h"
 #include "node/runtime/shutdown.h"
 #include "node/runtime/users.h"
@@ -135,6 +136,7 @@ class Node final : public WorkerHost, private commands::SystemHost {
   Completeness completeness_{*this};
   Diagnostics diagnostics_{*this, state_};
   DataFiles files_{*this, state_};
+  SetAsideCommands set_aside_commands_{*this};
   Ports ports_{*this, state_};
   ClusterCommands cluster_commands_{*this, state_};
   ReplicaCommands replica_commands_{*this, state_};
@@ -146,6 +148,7 @@ class Node final : public WorkerHost, private commands::SystemHost {
                                  .messages = state_.channels,
                                  .replicas = replica_commands_,
                                  .files = files_,
+                                 .set_aside = set_aside_commands_,
                                  .process = shutdown_,
                                  .acl = users_,
                                  .system = *this,

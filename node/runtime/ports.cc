@@ -86,17 +86,25 @@ Status Ports::open() {
   auto outside = open_listeners(*config);
   if (!outside) return fail(outside.error().text);
   std::ranges::move(*outside, std::back_inserter(listeners_));
+  thread_.start();
   return node_.control().listen();
 }
 
 void Ports::start() {
-  for (auto& listener : listeners_) listener->start(state_.workers.at(0).poller());
+  const auto paused = thread_.pause();
+  for (auto& listener : listeners_) listener->start(thread_.poller());
+}
+
+void Ports::close() {
+  const auto paused = thread_.pause();
+  listeners_.clear();
 }
 
 // New ports are opened before anything is closed. A port that stays and only changes its addresses must be closed
 // first, since an address and the wildcard that covers it exclude each other; its connections that were not accepted
 // yet are lost, as by redis-server. Failure leaves the old sockets, or opens them again.
 Status Ports::reopen(const config::Config& old, const config::Config& fresh) {
+  const auto paused = thread_.pause();
   const auto open_new = [](const config::Config& c, const PortDirective& p, Opened& into) {
     Status s = into.open(c, p);
     return s ? Status() : fail(config::set_failed(p.name, "Unable to listen on this port: " + s.error().text));
@@ -104,7 +112,7 @@ Status Ports::reopen(const config::Config& old, const config::Config& fresh) {
   const auto serve = [this](Opened& opened) {
     for (const auto& [fd, kind] : opened.take()) {
       listeners_.push_back(std::make_unique<Listener>(state_, fd, kind));
-      listeners_.back()->start(state_.workers.all()[0]->poller());
+      listeners_.back()->start(thread_.poller());
     }
   };
   const auto stop_serving = [this](PortKind kind) {
@@ -147,7 +155,7 @@ Status Ports::reopen(const config::Config& old, const config::Config& fresh) {
     log::notice("{} is now {}", p.name, fresh.*p.port);
   }
   serve(opened);
-  for (auto& listener : *outside) listeners_.emplace_back(std::move(listener))->start(state_.workers.at(0).poller());
+  for (auto& listener : *outside) listeners_.emplace_back(std::move(listener))->start(thread_.poller());
   return {};
 }
 

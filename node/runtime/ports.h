@@ -7,6 +7,7 @@
 
 #include "node/base/result.h"
 #include "node/config/config.h"
+#include "node/runtime/accept_thread.h"
 #include "node/runtime/listener.h"
 
 namespace guccho::runtime {
@@ -20,12 +21,12 @@ class Ports {
 
   // At the start. The bus is among them.
   Status open();
-  // Inside the exclusive section: worker 0 begins to accept.
+  // Inside the exclusive section: the thread begins to accept.
   void start();
   // Inside the exclusive section: listens where `fresh` says. The error is CONFIG SET's.
   Status reopen(const config::Config& old, const config::Config& fresh);
-  // On worker 0, or when it has ended.
-  void close() { listeners_.clear(); }
+  // Any thread. No connection reaches a worker afterwards.
+  void close();
 
  private:
   // Opens the listeners that the live settings of `config` have and this node lacks: all or none.
@@ -33,7 +34,8 @@ class Ports {
 
   Node& node_;
   NodeState& state_;
-  std::vector<std::unique_ptr<Listener>> listeners_;
+  AcceptThread thread_;
+  std::vector<std::unique_ptr<Listener>> listeners_;  // guarded by a pause of the thread
 };
 
 }  // namespace guccho::runtime

@@ -225,11 +225,8 @@ void Shutdown::finish_clients() {
     } while (round->answers.load() < state_.workers.size() && !state_.busy_scripts.any() && monotonic_now() < deadline);
     return round->finished.load() == state_.workers.size();
   };
-  const auto close_ports = [this](Worker& worker) {
-    if (worker.index() == 0) node_.ports().close();
-    return true;
-  };
-  if (state_.busy_scripts.any() || state_.fence.is_up() || !ask(close_ports)) return;
+  if (state_.busy_scripts.any() || state_.fence.is_up()) return;
+  node_.ports().close();
   while (!ask([](Worker& worker) { return worker.clients().finish(); })) {
     if (state_.busy_scripts.any() || monotonic_now() >= deadline)
       return log::warning("Stopping with replies still unsent");

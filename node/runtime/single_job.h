@@ -1,4 +1,4 @@
-// A thread for one slow job at a time, which any thread may ask for: the hand-over of the primary role.
+// A thread for one slow job at a time, which any thread may ask for.
 #pragma once
 
 #include <atomic>

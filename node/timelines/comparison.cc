@@ -70,13 +70,16 @@ int64_t bytes_only_in(const TimelineHistory& copy, const TimelineHistory& other)
   return found.has_common_past() ? std::max<int64_t>(copy.last_write.value - found.fork.value, 0) : 0;
 }
 
+// Redis and Valkey keep no history, so their copies have no root. A copy that is far behind was merely away for long.
 Remainder remainder_of(const TimelineHistory& copy, const TimelineHistory& primary, TimelineName released_root) {
+  using enum Remainder::Kind;
   const Comparison found = compare(copy, primary);
-  if (found.relation == Relation::kUnrelated && copy.root != released_root) return {Remainder::Kind::kWholeCopy};
-  if (bytes_only_in(copy, primary) > 0) return {Remainder::Kind::kTail, found.fork};
-  const bool is_fork_forgotten = may_have_forgotten(copy, primary) || may_have_forgotten(primary, copy);
-  if (is_fork_forgotten && copy.last_write > primary.timelines.front().start) return {Remainder::Kind::kTail};
-  return {};
+  if (bytes_only_in(copy, primary) > 0) return {kTail, found.fork};
+  if (found.has_common_past()) return {};
+  if (copy.root != TimelineName() && copy.root == released_root && copy.root != primary.root) return {kReleased};
+  if (copy.root == TimelineName() || primary.root == TimelineName()) return {kPossibleTail};
+  if (!may_have_forgotten(copy, primary) && !may_have_forgotten(primary, copy)) return {kWholeCopy};
+  return {copy.last_write > primary.timelines.front().start ? kTail : kPossibleTail};
 }
 
 }  // namespace guccho::timelines

@@ -34,7 +34,13 @@ int64_t bytes_only_in(const TimelineHistory& copy, const TimelineHistory& other)
 
 // The part of a copy that a full sync would destroy.
 struct Remainder {
-  enum class Kind : uint8_t { kNothing, kTail, kWholeCopy };
+  enum class Kind : uint8_t {
+    kNothing,
+    kReleased,
+    kTail,
+    kPossibleTail,  // the histories cannot tell, and ordinary work leads to that
+    kWholeCopy,
+  };
   Kind kind = Kind::kNothing;
   ReplOffset fork = {};  // where a tail begins; zero if the fork is too old to be known
   friend bool operator==(const Remainder&, const Remainder&) = default;

@@ -20,8 +20,9 @@ guccho_library(guccho_operator_in_cluster COLD
   DEPS guccho_operator_app guccho_operator_kubernetes guccho_prometheus)
 guccho_program_objects(guccho_command_main COLD
   SOURCES guccho.cc transfer_commands.cc transfer_screen.cc transfer_servers.cc
-          backup_commands.cc backup_listing.cc import_commands.cc restore_command.cc top_command.cc
-  DEPS guccho_operator_app guccho_transfer guccho_transfer_archive guccho_transfer_merge guccho_transfer_restore guccho_top)
+          backup_commands.cc backup_listing.cc import_commands.cc recover_command.cc restore_command.cc top_command.cc
+  DEPS guccho_operator_app guccho_transfer guccho_transfer_archive guccho_transfer_merge guccho_transfer_recover
+       guccho_transfer_restore guccho_top)
 guccho_program(guccho guccho_command_main guccho_builtin_types guccho_transfer guccho_transfer_restore guccho_log_scanner guccho_rdb)
 # kubectl finds its plugins by their names.
 add_custom_command(TARGET guccho POST_BUILD

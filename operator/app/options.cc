@@ -202,6 +202,7 @@ Command parse_plugin(int argc, const char* const* argv) {
   add_plugin_backup(*add("backup", Plugin::Verb::kBackup, "make a backup and wait for it; list, verify or prune backups"), out);
   add_plugin_restore(*add("restore", Plugin::Verb::kRestore, "bring some keys back into a cluster that serves"), out);
   add_plugin_rewind(*add("rewind", Plugin::Verb::kRewind, "back a cluster up, then replace all its keys by earlier ones"), out);
+  add_plugin_recover(*add("recover", Plugin::Verb::kRecover, "show and bring back keys that are set aside"), out);
   const auto* const dashes = std::find(argv, argv + argc, std::string_view("--"));
   if (auto print = parse(app, static_cast<int>(dashes - argv), argv)) return *print;
   if (dashes != argv + argc) out.arguments.assign(dashes + 1, argv + argc);

@@ -59,7 +59,7 @@ struct Down {
 struct List {};
 // A command of `kubectl guccho`.
 struct Plugin {
-  enum class Verb { kStatus, kFailover, kRestart, kCli, kBackup, kRestore, kRewind, kTop };
+  enum class Verb { kStatus, kFailover, kRestart, kCli, kBackup, kRestore, kRewind, kRecover, kTop };
   Verb verb = Verb::kStatus;
   std::string name;  // of a pod for kFailover, else of the RedisCluster; empty: the only one
   std::vector<std::string> kubectl_flags;
@@ -79,9 +79,9 @@ struct Endpoint {
   std::string key;
   std::string server_name;
 };
-// backup and its subcommands, restore, import, compare and takeover.
+// backup and its subcommands, restore, recover, import, compare and takeover.
 struct Transfer {
-  enum class Verb { kBackup, kList, kVerify, kPrune, kRestore, kImport, kCompare, kTakeover };
+  enum class Verb { kBackup, kList, kVerify, kPrune, kRestore, kRecover, kImport, kCompare, kTakeover };
   Verb verb = Verb::kBackup;
   Where where;
   Endpoint cluster;  // without a URI: the local one
@@ -125,6 +125,11 @@ struct Transfer {
   bool overwrite = false;
   bool shift_ttl = false;
   bool all = false;
+  bool wrong_checksum_ok = false;
+  bool apply = false;
+  bool list = false;
+  std::vector<std::string> files;
+  std::vector<std::string> discards;
 };
 struct Top {
   Where where;

@@ -162,6 +162,7 @@ int run(const Plugin& command) {
   const Result<RedisCluster> cluster = fetch_cluster(kubectl, command.name);
   if (!cluster) return complain(cluster.error().text);
   if (command.verb == Plugin::Verb::kStatus) return show_status(*cluster);
+  if (command.verb == Plugin::Verb::kRecover) return run_recovery(kubectl, *cluster, command);
   if (command.verb == Plugin::Verb::kBackup || command.verb == Plugin::Verb::kRestore ||
       command.verb == Plugin::Verb::kRewind)
     return run_with_store(kubectl, *cluster, command);

@@ -144,6 +144,16 @@ int run_with_store(const Kubectl& kubectl, const RedisCluster& cluster, const Pl
   return attend_job(kubectl, kubernetes::key_restore_job(cluster, *store, *origin, command.job_flags, *options));
 }
 
+int run_recovery(const Kubectl& kubectl, const RedisCluster& cluster, const Plugin& command) {
+  const Result<kubernetes::JobOptions> options = options_of_jobs(kubectl, cluster);
+  if (!options) return complain(options.error().text);
+  const auto release = version_numbers(cluster.status.version);
+  if (release && release < version_numbers("0.5.0"))
+    return complain(
+        "nodes before 0.5.0 do not hand their files out, so raise spec.version first. Volumes keep the files");
+  return attend_job(kubectl, kubernetes::recovery_job(cluster, command.job_flags, *options));
+}
+
 int run_without_cluster(const Kubectl& kubectl, Plugin command) {
   const Result<json> stores = kubectl.object_of({"get", "redisbackupstores.guccho.io"});
   if (!stores) return complain(stores.error().text);

@@ -8,6 +8,7 @@
 namespace guccho::ops::app {
 
 // Returns the exit status.
+int run_recovery(const Kubectl& kubectl, const RedisCluster& cluster, const Plugin& command);
 int run_with_store(const Kubectl& kubectl, const RedisCluster& cluster, const Plugin& command);
 // Lists, verifies or prunes the backups of the cluster that --from-cluster or the name stands for.
 int run_without_cluster(const Kubectl& kubectl, Plugin command);

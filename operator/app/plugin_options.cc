@@ -101,9 +101,23 @@ void add_plugin_rewind(CLI::App& command, Plugin& out) {
                    "do not back the present keys up, as after a rewind that broke off");
 }
 
+void add_plugin_recover(CLI::App& command, Plugin& out) {
+  command.add_option("name", out.name, "the RedisCluster (default: the only one of the namespace)");
+  pass_switch_on(command, out, "--apply", "add the keys that are absent from the cluster");
+  pass_switch_on(command, out, "--overwrite", "as --apply, and also replace the keys that differ");
+  pass_on(command, out, "--match", "PATTERN", "only keys that match, as for SCAN; may be repeated")->take_all();
+  pass_on(command, out, "--db", "N", "only keys of this database; may be repeated")->take_all();
+  pass_on(command, out, "--file", "NAME", "only this file; may be repeated")->take_all();
+  pass_switch_on(command, out, "--list", "print each key with its file, state and database");
+  pass_on(command, out, "--discard", "NAME", "remove this file for good; may be repeated")
+      ->take_all()
+      ->excludes("--apply", "--overwrite", "--match", "--db", "--file", "--list");
+}
+
 std::string conflict_of_plugin_flags(const Plugin& command) {
   using enum Plugin::Verb;
-  if (command.verb != kBackup && command.verb != kRestore && command.verb != kRewind && command.verb != kTop) return "";
+  if (command.verb == kStatus || command.verb == kFailover || command.verb == kRestart || command.verb == kCli)
+    return "";
   if (!command.arguments.empty()) return "this command takes no arguments after --";
   if (command.verb == kRestore && !has_job_flag(command, {"--match=", "--db="}))
     return "restore needs --match or --db. To replace all keys, use `kubectl guccho rewind`";

@@ -12,6 +12,7 @@ namespace guccho::ops::app {
 void add_plugin_top(CLI::App& command, Plugin& out);
 void add_plugin_backup(CLI::App& command, Plugin& out);
 void add_plugin_restore(CLI::App& command, Plugin& out);
+void add_plugin_recover(CLI::App& command, Plugin& out);
 void add_plugin_rewind(CLI::App& command, Plugin& out);
 // Empty: the flags go together.
 std::string conflict_of_plugin_flags(const Plugin& command);

@@ -79,6 +79,7 @@ Result<TransferResult> do_restore(const Transfer& command, TransferParts& parts,
                            .may_be_missing = command.missing_ok,
                            .is_dry_run = command.dry_run,
                            .skips_modules = command.skip_modules,
+                           .checks_sums = !command.wrong_checksum_ok,
                            .time = parts.time,
                            .identity = parts.identity,
                            .shifts_ttl = command.shift_ttl};

@@ -72,7 +72,7 @@ Result<TransferParts> parts_of(const Transfer& command, const std::stop_token& s
   }
   TransferParts out{.store_stop = stop};
   if (const Status read = read_values(command, out); !read) return error_of(read);
-  if (command.verb != kImport && command.verb != kCompare && command.verb != kTakeover) {
+  if (command.verb != kImport && command.verb != kCompare && command.verb != kTakeover && command.verb != kRecover) {
     auto store = open_store(command.place,
                             {command.s3_endpoint, command.s3_region, command.s3_authorities, command.s3_addressing,
                              command.s3_encryption, command.s3_kms_key, std::chrono::seconds(command.wait_seconds)},
@@ -112,6 +112,8 @@ Result<TransferResult> carry_out(const Transfer& command, TransferParts& parts, 
       return do_prune(command, parts, run);
     case kRestore:
       return do_restore(command, parts, run);
+    case kRecover:
+      return do_recover(command, parts, run);
     case kImport:
       return do_import(command, parts, run);
     case kCompare:

@@ -34,6 +34,7 @@ Result<TransferResult> do_list(const Transfer& command, TransferParts& parts, co
 Result<TransferResult> do_verify(const Transfer& command, TransferParts& parts, const transfer::Run& run);
 Result<TransferResult> do_prune(const Transfer& command, TransferParts& parts, const transfer::Run& run);
 Result<TransferResult> do_restore(const Transfer& command, TransferParts& parts, const transfer::Run& run);
+Result<TransferResult> do_recover(const Transfer& command, TransferParts& parts, const transfer::Run& run);
 Result<TransferResult> do_import(const Transfer& command, TransferParts& parts, const transfer::Run& run);
 Result<TransferResult> do_takeover(const Transfer& command, TransferParts& parts, const transfer::Run& run);
 Result<TransferResult> do_compare(TransferParts& parts, const transfer::Run& run);

@@ -103,22 +103,41 @@ void add_identity(CLI::App& command, Transfer& values) {
       ->check(refuse_empty_value);
 }
 
-void add_selection(CLI::App& command, Transfer& values) {
-  constexpr const char* kGroup = "Some keys, into a cluster that serves";
+void add_key_choice(CLI::App& command, Transfer& values, const char* group) {
   add_repeated(command, "--match", values.patterns, "only keys that match, as for KEYS; may be repeated")
       ->type_name("PATTERN")
-      ->group(kGroup);
+      ->group(group);
   command.add_option("--db", values.databases, "only keys of this database; may be repeated")
       ->type_name("N")
       ->allow_extra_args(false)
       ->check(refuse_empty_value)
       ->check(CLI::Range(0, 4095).description(""))
-      ->group(kGroup);
+      ->group(group);
+}
+
+void add_selection(CLI::App& command, Transfer& values) {
+  constexpr const char* kGroup = "Some keys, into a cluster that serves";
+  add_key_choice(command, values, kGroup);
   command.add_flag("--overwrite", values.overwrite, "also replace the selected keys that exist")->group(kGroup);
+}
+
+void add_recover(CLI::App& command, Transfer& values) {
+  constexpr const char* kGroup = "Without these flags, all files are compared and nothing is changed";
+  add_cluster(command, "--to", values);
+  command.add_flag("--apply", values.apply, "add the keys that are absent from the cluster")->group(kGroup);
+  command.add_flag("--overwrite", values.overwrite, "as --apply, and also replace the keys that differ")->group(kGroup);
+  add_key_choice(command, values, kGroup);
+  add_repeated(command, "--file", values.files, "only this file; may be repeated")->type_name("NAME")->group(kGroup);
+  command.add_flag("--list", values.list, "print each key with its file, state and database")->group(kGroup);
+  add_repeated(command, "--discard", values.discards, "remove this file for good; may be repeated")
+      ->type_name("NAME")
+      ->excludes("--apply", "--overwrite", "--match", "--db", "--file", "--list")
+      ->group(kGroup);
 }
 
 // Empty: the flags go together.
 std::string conflict_of_selection(Transfer::Verb verb, const Transfer& values) {
+  if (verb == Transfer::Verb::kRecover) return "";
   if (values.patterns.empty() && values.databases.empty()) {
     if (verb == Transfer::Verb::kImport && values.dry_run) return "--dry-run needs --match or --db";
     return values.overwrite ? "--overwrite needs --match or --db" : "";
@@ -222,6 +241,9 @@ void add_transfer_commands(CLI::App& app, Transfer& values, std::optional<Transf
   restore.add_option("--cluster-id", values.cluster_id, "take a backup or a chain of this cluster")->type_name("ID");
   restore.add_flag("--dry-run", values.dry_run, "check the files, the rights and the room, and change nothing");
   restore.add_flag("--skip-modules", values.skip_modules, kSkipModules);
+  restore.add_flag("--wrong-checksum-ok", values.wrong_checksum_ok, "take an AOF that was edited by hand");
+
+  add_recover(add(app, "recover", kRecover, "show the keys that nodes have set aside, and bring them back"), values);
 
   CLI::App& import = add(app, "import", kImport, "copy a running server or cluster, and follow it until a takeover");
   add_source(import, values);

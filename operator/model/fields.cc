@@ -199,6 +199,7 @@ NodeSummary node_of(const json& in) {
                      .ended = evidence_at(in, "ended"),
                      .keys = in.value("keys", uint64_t{0}),
                      .last_write = text_at(in, "lastWrite"),
+                     .has_set_aside = in.value("copySetAside", false),
                      .last_loss = optional_time_at(in, "lastLoss"),
                      .maxmemory_lowered = in.value("maxmemoryLowered", false),
                      .is_silent = in.value("silent", false),

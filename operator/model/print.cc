@@ -106,6 +106,7 @@ Ordered node_json(const NodeSummary& in) {
   if (in.end_noticed) out["endNoticed"] = time_text(*in.end_noticed);
   if (in.keys != 0) out["keys"] = in.keys;
   put(out, "lastWrite", in.last_write);
+  if (in.has_set_aside) out["copySetAside"] = true;
   if (in.last_loss) out["lastLoss"] = time_text(*in.last_loss);
   if (in.maxmemory_lowered) out["maxmemoryLowered"] = true;
   if (in.is_silent) out["silent"] = true;

@@ -185,7 +185,8 @@ struct NodeSummary {
   std::string volume;             // see Instance
   std::optional<Evidence> ended;  // that run certainly ended
   uint64_t keys = 0;              // when it last served slots: the measure of a loss
-  std::string last_write = {};    // likewise: its timeline history up to its last write, with one timeline
+  std::string last_write = {};    // its timeline history up to the last write that it served or followed
+  bool has_set_aside = false;     // a whole copy, or the keys of slots
   std::optional<UnixMillis> last_loss;  // the time of the last loss that it told of, so that each counts once
   bool maxmemory_lowered = false;       // by the operator, for this run: a cache shrinks before its rollout
   bool is_silent = false;               // it did not answer, so the other fields are its last known ones

@@ -140,6 +140,8 @@ std::optional<Hold> unequal_clocks(const Picture& picture);
 // The first node that cannot write its data files.
 std::optional<Hold> failing_files(const Picture& picture);
 // set_aside.cc. The member must answer.
+// Empty, or why the place must not be removed. The member need not answer.
+std::string keys_set_aside_at(const Picture& picture, const Member& member);
 std::optional<Hold> copies_set_aside(const Picture& picture);
 void add_news_of_set_aside(const Member& member, std::vector<News>& news);
 

@@ -31,6 +31,8 @@ std::optional<Hold> still_needed(const Picture& picture, const Member& member) {
     }
   }
   if (picture.migrates(member.id)) return Hold{"SlotsMove", fmt::format("a migration of {} runs", member.str())};
+  if (std::string keys = keys_set_aside_at(picture, member); !keys.empty())
+    return Hold{"KeysSetAside", std::move(keys)};
   if (member.answers()) {
     const NodeStatus& status = *member.status;
     if (!status.importing.empty()) return Hold{"SlotsMove", fmt::format("slots are open towards {}", member.str())};

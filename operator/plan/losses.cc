@@ -70,7 +70,8 @@ std::optional<NodeLoss> inferred_loss(const Picture& picture, const Member& memb
                   .at = now};
 }
 
-// If every volume of a shard has returned from a snapshot, only the operator knows of the later writes.
+// If a volume has returned from a snapshot, only the operator may know of the later writes. The node may have got them
+// as a replica.
 std::optional<NodeLoss> loss_by_rollback(const Picture& picture, const Member& member, UnixMillis now) {
   const NodeSummary* before = picture.remembered(member.id);
   if (before == nullptr || !member.status->cluster_ok || !picture.owns_slots(member.id)) return std::nullopt;

@@ -165,7 +165,16 @@ void forget_everywhere(const Picture& picture, const NodeId& id, const std::opti
     draft.data_lost = Hold{"StorageLost", fmt::format("{} is gone with its storage, and no replica held its slots {}",
                                                       name, picture.slots_of(id).str())};
     // Only a remembered node has a proof.
-    draft.losses.push_back({picture.remembered(id)->instance.shard, *draft.data_lost, 0});
+    const InstanceId place = picture.remembered(id)->instance;
+    // A node that has lost only its nodes.conf has a new ID, and gets the slots with the keys that it has loaded.
+    const Member* successor = picture.at(place);
+    const uint64_t keys_left = successor != nullptr && successor->answers() ? successor->status->keys : 0;
+    if (keys_left != 0) {
+      draft.data_lost->message = fmt::format("{} has lost its state files, and no replica held its slots {}. Its data "
+                                             "files may lack the last writes",
+                                             name, picture.slots_of(id).str());
+    }
+    draft.losses.push_back({place.shard, *draft.data_lost, keys_left});
   }
   for (const Member* member : knowing) draft.add(Forget{member->at(), id, proof});
 }

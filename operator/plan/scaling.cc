@@ -34,6 +34,7 @@ bool has_no_process(const Picture& picture, const Member& member) {
 void forget_ended(const Picture& picture, const Member& leaving, Draft& draft) {
   if (leaving.id.is_null() || !has_no_process(picture, leaving) || !first_unheard(picture).empty()) return;
   if (picture.owns_slots(leaving.id) || !picture.followers(leaving.id).empty()) return;
+  if (!keys_set_aside_at(picture, leaving).empty()) return;
   if (!keeps_a_replica(picture, leaving.place.shard) || !may_forget_now(picture, leaving, draft.steps)) return;
   for (const Member* viewer : picture.knowing(leaving.id)) draft.add(Forget{viewer->at(), leaving.id});
 }
@@ -60,6 +61,9 @@ std::optional<Hold> retire(const Picture& picture, const Member& leaving, Draft&
   }
   if (leaving.answers() && leaving.status->role == Role::kPrimary && leaving.status->keys != 0) {
     return block("HoldsKeys", fmt::format("it is no replica and holds {} keys", leaving.status->keys));
+  }
+  if (std::string keys = keys_set_aside_at(picture, leaving); !keys.empty()) {
+    return Hold{"KeysSetAside", std::move(keys)};
   }
   if (!keeps_a_replica(picture, leaving.place.shard)) {
     return block("NoSyncedReplica", "no replica that stays is in sync");

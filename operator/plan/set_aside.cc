@@ -1,9 +1,35 @@
 // Data that nodes have set aside. A whole copy gets a condition, and the tail of a failover only an event.
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "operator/plan/behaviours.h"
+#include "operator/plan/death.h"
 
 namespace guccho::ops {
+namespace {
+
+std::string recover_command(const Picture& picture) {
+  const ObjectKey& key = picture.desired.key;
+  if (!picture.observed.world.has_pods) return "guccho recover";
+  return fmt::format("kubectl guccho recover -n {} {}", key.namespace_name, key.name);
+}
+
+}  // namespace
+
+std::string keys_set_aside_at(const Picture& picture, const Member& member) {
+  if (member.answers()) {
+    const auto file = std::ranges::find(member.status->set_aside, false, &SetAsideFile::is_tail);
+    if (file == member.status->set_aside.end()) return "";
+    return fmt::format(
+        "{} keeps keys that the cluster may lack in {}. `{}` brings them back, and its --discard ends this wait",
+        member.str(), file->path, recover_command(picture));
+  }
+  const NodeSummary* before = picture.remembered(member.id);
+  const std::optional<Death> death = death_of(picture, member.id);
+  if (before == nullptr || !before->has_set_aside || (death && death->data_gone)) return "";
+  return fmt::format("{} had set keys aside when it last answered. Start it, or delete its storage", member.str());
+}
 
 std::optional<Hold> copies_set_aside(const Picture& picture) {
   std::string first;
@@ -20,9 +46,9 @@ std::optional<Hold> copies_set_aside(const Picture& picture) {
   }
   if (count == 0) return std::nullopt;
   return Hold{"KeysOutsideCluster",
-              fmt::format("{}{}. Restore what you need, and then remove the {}", first,
+              fmt::format("{}{}. `{}` shows these keys, and brings them back", first,
                           count == 1 ? "" : fmt::format(", and {} more such files exist", count - 1),
-                          count == 1 ? "file" : "files")};
+                          recover_command(picture))};
 }
 
 void add_news_of_set_aside(const Member& member, std::vector<News>& news) {

@@ -30,6 +30,9 @@ constexpr KnownWait kKnownWaits[] = {
     {"NoData", "has lost its primary, and holds none of its data", Remedy::kForce},
     {"DataAgeUnknown", "has lost its primary, and holds only the data of its own files", Remedy::kForce},
     {"CopyTooOld", "has lost its primary, and was disconnected from it for too long", Remedy::kForce},
+    {"CopyOutdated", "has lost its primary, and lacks the keys of slots that have moved to its shard", Remedy::kForce},
+    {"FilesOutdated", "has started from outdated files, and waits for a replica with a better copy", Remedy::kForce},
+    {"AwaitingReplica", "has started without all its data, and waits for a replica that may have it", Remedy::kForce},
     {"ReplicaDiverged", "has lost its primary, and could not apply one of its writes", Remedy::kForce},
     {"FailoverOff", "has lost its primary, and has cluster-replica-no-failover set", Remedy::kForce},
     {"VoterInDoubt", "needs the vote of a primary that a failed replica may have replaced", Remedy::kForget},
@@ -57,7 +60,7 @@ std::vector<std::string> commands_to_forget_failed(const Picture& picture, const
 std::string command_for(const Picture& picture, const Member& at) {
   const Remedy remedy = wait_of(at).remedy;
   if (remedy == Remedy::kInspect) return picture.words.command(at.place, "INFO guccho");
-  if (remedy != Remedy::kForget && at.status->role == Role::kReplica) {
+  if (remedy != Remedy::kForget && (at.status->role == Role::kReplica || at.status->awaiting_data)) {
     const char* order = remedy == Remedy::kForce ? "FORCE" : "TAKEOVER";
     return picture.words.command(at.place, fmt::format("CLUSTER FAILOVER {} ACCEPT-LOSS", order));
   }

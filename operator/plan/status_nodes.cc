@@ -28,13 +28,15 @@ uint64_t keys_of(const Picture& picture, const Member& member) {
   return before != nullptr ? before->keys : 0;
 }
 
-// The value stays while a restarted primary does not serve yet, since its files are compared with it.
+// The value stays while a restarted node neither serves nor follows yet, since its files are compared with it.
 std::string last_write_of(const Picture& picture, const Member& member) {
   const NodeStatus& status = *member.status;
-  if (!picture.owns_slots(member.id)) return "";
-  if (!status.cluster_ok) {
+  const bool has_files = picture.desired.spec.persistence.mode != PersistenceMode::kNone;
+  const bool is_replica = status.role == Role::kReplica;
+  if (is_replica ? !has_files : !picture.owns_slots(member.id)) return "";
+  if (is_replica ? !status.in_sync : !status.cluster_ok) {
     const NodeSummary* before = picture.remembered(member.id);
-    return before != nullptr ? before->last_write : "";
+    return before != nullptr && (!is_replica || before->role == Role::kReplica) ? before->last_write : "";
   }
   const ReplOffset write = status.history.last_write;
   if (write == ReplOffset()) return "";
@@ -105,6 +107,7 @@ NodeSummary summary_of(const Picture& picture, const Draft& draft, const Member&
   out.generation = keep ? before->generation : member.status->generation;
   out.keys = keys_of(picture, member);
   out.last_write = last_write_of(picture, member);
+  out.has_set_aside = std::ranges::count(member.status->set_aside, false, &SetAsideFile::is_tail) != 0;
   if (member.status->last_loss) out.last_loss = member.status->last_loss->at;
   out.maxmemory_lowered = maxmemory_lowered_at(picture, draft, member);
   if (const Instance* instance = member.instance) {

@@ -22,4 +22,5 @@ guccho_library(guccho_transfer_backups COLD
   DEPS guccho_transfer nlohmann_json::nlohmann_json)
 add_subdirectory(archive)
 add_subdirectory(merge)
+add_subdirectory(recover)
 add_subdirectory(restore)

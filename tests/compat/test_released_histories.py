@@ -40,7 +40,7 @@ class ReleasedHistories(ReleasedCase):
         self.assertIs(cluster.owner_of(0), successor)
         for server in (deposed, successor):
             self.assertEqual(keys_of(server), {b"{b}first": b"1", b"{b}later": b"3"})
-        (tail,) = Path(deposed.directory, "set-aside").iterdir()
+        (tail,) = Path(deposed.directory, "set-aside").glob("tail-*.aof")
         self.assertEqual(self.replayed(tail), TAIL)
 
     def test_a_node_counts_the_files_that_were_set_aside(self):

@@ -52,7 +52,7 @@ class CopiesCase(TransferCase):
 
     def expect_no_alarm(self):
         for server in self.nodes.servers:
-            self.assertEqual(set_aside(server, "*.rdb"), [])
+            self.assertEqual(set_aside(server, "copy-*") + set_aside(server, "slots-*"), [])
             self.assertNotIn("DataLost", server.log())
 
     def lose_a_tail(self, stop, value="1"):
@@ -70,9 +70,9 @@ class CopiesCase(TransferCase):
         self.nodes.wait_healthy()
         successor = self.nodes.owner_of(0)
         self.assertEqual([count_keys(successor, stem) for stem in ("first", "tail", "later")], [100, 0, 100])
-        (tail,) = set_aside(self.primary)
-        with tail.open("rb") as commands:
-            subprocess.run(["redis-cli", "-p", str(successor.port), "--pipe"], stdin=commands, capture_output=True, check=True)
+        self.assertEqual([file.suffix for file in set_aside(self.primary, "tail-*")], [".aof", ".rdb"])
+        recovered = Program("recover", "--to", uri(successor), "--apply").result()
+        self.assertEqual((recovered["absent"], recovered["different"], recovered["written"]), (100, 0, 100))
         self.assertEqual(count_keys(successor, "tail"), 100)
         self.assertEqual(self.primary.info("guccho")["set_aside_tails"], "1")
 
@@ -189,8 +189,61 @@ class Volumes(CopiesCase):
         self.replica.start()
         until(lambda: "DataLost" in self.primary.log(), 30, "the primary reports the loss")
         self.nodes.wait_healthy()
-        (tail,) = set_aside(self.replica)
+        (tail,) = set_aside(self.replica, "*.aof")
         self.assertEqual(tail.read_bytes().count(b"later"), 100)
+
+    def roll_back_behind_a_move(self, victim):
+        """Returns a key that has moved to the first shard since. The other node of that shard stays down."""
+        self.form(acknowledge="replica", **ALWAYS)
+        wait_members(self.nodes)
+        moved, source = key_in(6000, 6100), self.nodes.servers[1]
+        source.call("SET", moved, "moved")
+        victim = getattr(self, victim)
+        snapshot = self.copy_volume(victim)
+        moves.move(source, self.primary, 6000, 6100)
+        until(lambda: all("6000-6100" in Path(each.directory, "nodes.conf").read_text() for each in self.nodes.servers), 30,
+              "all nodes have saved the move")
+        self.return_volume(victim, snapshot)
+        for server in self.nodes.servers:
+            if server is victim or server not in (self.primary, self.replica):
+                server.start(wait=False)
+        return moved
+
+    def wait_for_state(self, server, state):
+        until(lambda: server._answers() and server.info("guccho").get("shard_waits") == state, 60, f"{server} says {state}")
+
+    def test_an_outdated_primary_waits_for_its_replica_also_after_a_restart(self):
+        moved = self.roll_back_behind_a_move("primary")
+        self.wait_for_state(self.primary, "FilesOutdated")
+        self.primary.kill()
+        self.primary.start()
+        self.wait_for_state(self.primary, "FilesOutdated")
+        self.replica.start()
+        until(lambda: self.replica.ask("GET", moved) == b"moved", 60, "the replica serves the moved key")
+        self.nodes.wait_healthy()
+        self.expect_no_alarm()
+
+    def test_accept_loss_ends_the_wait_of_an_outdated_primary(self):
+        moved = self.roll_back_behind_a_move("primary")
+        self.wait_for_state(self.primary, "FilesOutdated")
+        self.primary.call("CLUSTER", "FAILOVER", "FORCE", "ACCEPT-LOSS")
+        until(lambda: self.primary.ask("GET", moved) is None, 60, "the primary serves its files")
+        self.replica.start()
+        until(lambda: set_aside(self.replica, "*.rdb"), 60, "the replica sets the moved key aside")
+        self.nodes.wait_healthy()
+        Program("recover", "--to", uri(self.primary), "--apply").result()
+        self.assertEqual(self.primary.call("GET", moved), b"moved")
+
+    def test_a_replica_from_before_a_move_is_not_elected(self):
+        moved = self.roll_back_behind_a_move("replica")
+        self.wait_for_state(self.replica, "CopyOutdated")
+        self.primary.start()
+        self.nodes.wait_healthy()
+        self.assertEqual(self.primary.call("GET", moved), b"moved")
+        wait_members(self.nodes)
+        self.primary.kill()
+        until(lambda: self.replica.ask("GET", moved) == b"moved", 60, "the replica has caught up, and is elected")
+        self.assertNotIn("DataLost", self.replica.log())
 
     def test_a_damaged_history_is_unknown_and_the_data_loads(self):
         self.form(appendonly="yes")
@@ -201,7 +254,7 @@ class Volumes(CopiesCase):
             part.write_bytes(damaged)
         self.nodes.start().wait_healthy()
         self.assertEqual(count_keys(self.nodes.owner_of(0), "first"), 100)
-        self.assertEqual(set_aside(self.primary) + set_aside(self.replica), [])
+        self.assertEqual(set_aside(self.primary, "copy-*") + set_aside(self.replica, "copy-*"), [])
 
 
 class Strangers(TransferCase):
@@ -258,6 +311,29 @@ class Strangers(TransferCase):
         old.start()
         self.expect_in_file(old, "slots-*.rdb")
         self.assertEqual(old.call("DBSIZE"), 1)
+
+    @slow
+    def test_keys_that_could_not_be_set_aside_outlast_a_restart_and_a_move_back(self):
+        old = self.owner_with_keys(appendonly="yes")
+        new = self.take_all_slots(old)
+        moves.move(old, new, 16383, 16383)
+        with fault(old, "fail write temp-slots"):
+            self.steal(new, 0, 100)
+            until(lambda: "CopyNotSetAside" in old.log(), 30, "the node keeps the keys")
+            old.kill()
+        old.start()
+        until(lambda: old.cluster_info()["cluster_state"] == "ok", 30, "the node serves")
+        moves.move(new, old, 0, 100)
+        self.expect_in_file(old, "slots-*.rdb")
+
+    def test_a_file_beyond_the_limit_in_bytes_is_refused(self):
+        old = self.owner_with_keys(appendonly="yes", set_aside_max_bytes=500)
+        new = self.take_all_slots(old)
+        self.steal(new, 0, 16383)
+        until(lambda: "set-aside-max-bytes" in old.info().get("replica_sync_error", ""), 30, "the node names the limit")
+        self.assertEqual((old.call("DBSIZE"), set_aside(old)), (100, []))
+        old.call("CONFIG", "SET", "set-aside-max-bytes", "1mb")
+        self.expect_in_file(old, "copy-*.rdb")
 
     def test_an_unrelated_copy_stays_until_it_can_be_set_aside(self):
         old = self.owner_with_keys()

@@ -122,7 +122,7 @@ class Restarts(FilesCase):
         ahead.thaw()
         self.expect_everywhere(cluster, b"x" * 500)
         self.assertEqual([ahead.call("DBSIZE"), other.call("DBSIZE")], [1, 1])
-        (tail,) = Path(ahead.directory, "set-aside").iterdir()
+        (tail,) = Path(ahead.directory, "set-aside").glob("tail-*.aof")
         self.assertEqual(tail.read_bytes(), encode("SET", "unacknowledged", 1))
 
     def test_only_what_a_move_left_in_foreign_slots_is_deleted(self):
@@ -135,7 +135,11 @@ class Restarts(FilesCase):
             target.kill()
         with aof_files(target)[-1].open("ab") as last:
             last.write(encode("SET", "a", "of the third node"))
-        self.assertEqual(target.restart().call("KEYS", "*"), [b"a"])
+        target.restart()
+        until(lambda: target.call("DBSIZE") == 0, 20, "both keys are gone")
+        (kept,) = Path(target.directory, "set-aside").iterdir()
+        self.assertIn(b"\x01a", kept.read_bytes())
+        self.assertNotIn(b"\x01c\xc0\x01", kept.read_bytes())
 
     def test_a_replica_that_was_reset_stays_empty(self):
         replica = self.shard(**ALWAYS).servers[1]

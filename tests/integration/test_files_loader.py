@@ -60,7 +60,7 @@ class Loader(FilesCase):
         whole = self.earlier.read_bytes()
         self.earlier.write_bytes(whole[:-3])
         self.expect_refusal(server, self.earlier, "offset", "only the last file")
-        self.earlier.write_bytes(whole.removesuffix(encode("SET", "k", 1)))
+        self.earlier.write_bytes(whole[:whole.index(encode("SET", "k", 1))])
         self.expect_refusal(server, self.last, "the file before it ends at 0")
         self.earlier.unlink()
         self.expect_refusal(server, self.earlier, "No such file")

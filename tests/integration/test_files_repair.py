@@ -41,8 +41,9 @@ class Repairs(FilesCase):
 
     def test_a_flushall_is_cut_off(self):
         flush = encode("FLUSHALL")
-        for edit in (lambda text: text[:text.index(flush)], lambda text: text.replace(flush, b"")):
-            server = self.stopped_after("SET k precious", "FLUSHALL")
+        for edit, directives in ((lambda text: text[:text.index(flush)], {}),
+                                 (lambda text: text.replace(flush, b""), {"aof_load_wrong_checksum": "yes"})):
+            server = self.stopped_after("SET k precious", "FLUSHALL", **directives)
             last, unloaded = aof_files(server)[-1], dump_of(server).read_bytes()
             last.write_bytes(edit(last.read_bytes()))
             self.assertEqual(value_after_start(server), b"precious")

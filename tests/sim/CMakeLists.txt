@@ -15,7 +15,7 @@ guccho_library(guccho_sim
           process.cc replication_model.cc routers.cc scenario.cc shape.cc trace.cc transport.cc world.cc
           keyed/data_copy.cc keyed/data_files.cc keyed/identities.cc keyed/key_mover.cc keyed/keyed_cluster.cc keyed/keyed_node.cc
           keyed/orderly_stop.cc keyed/replica_link.cc keyed/reply_gate.cc
-  DEPS guccho_cluster guccho_outcomes guccho_bus guccho_slots guccho_timelines guccho_base fmt::fmt)
+  DEPS guccho_cluster guccho_discard guccho_outcomes guccho_bus guccho_slots guccho_timelines guccho_base fmt::fmt)
 target_compile_options(guccho_sim PRIVATE ${GUCCHO_SIM_OPTIONS})
 
 guccho_executable(sim SOURCES main.cc DEPS guccho_sim Threads::Threads)

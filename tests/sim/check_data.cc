@@ -82,7 +82,6 @@ void Checker::on_data_replaced(int node, const Position& before, const char* why
          name(node) + " lost the last copy of what shard " + std::to_string(shard) + " held, by " + why);
 }
 
-// A history may be unknown only after files of an older release, or when it has outgrown its bound.
 void Checker::on_full_sync(int node, int primary, const timelines::Remainder& set_aside) {
   using Kind = timelines::Remainder::Kind;
   const Process& p = world_.process(node);
@@ -90,14 +89,14 @@ void Checker::on_full_sync(int node, int primary, const timelines::Remainder& se
   const Position& copy = p.data.position();
   if (world_.histories.contains(source.position(), copy)) return;
   const int64_t common = world_.histories.common(copy, source.position()).offset;
-  if (set_aside.kind == Kind::kWholeCopy || (set_aside.kind == Kind::kTail && set_aside.fork.value <= common)) {
+  if (set_aside.kind == Kind::kWholeCopy || set_aside.kind == Kind::kPossibleTail ||
+      (set_aside.kind == Kind::kTail && set_aside.fork.value <= common)) {
     return set_aside_.push_back(copy);
   }
-  const bool is_bounded = source.history().timelines.size() == cluster::TimelineHistory::kMostTimelines;
   const int shard = world_.histories.shard(copy);  // negative: the copy has only what moves have left
   const bool was_released = p.view()->released_root == p.data.history().root &&
                             (shard < 0 || shard != world_.shard_owned_by(*world_.process(primary).view()));
-  if (set_aside.kind == Kind::kNothing && (world_.has_old_files() || is_bounded || was_released)) return;
+  if (set_aside.kind == Kind::kReleased && was_released) return;
   broken("copy_set_aside", fmt::format("{} ({}) destroys writes after offset {} that {} ({}) lacks", name(node),
                                        timelines::print_history(p.data.history()), common, name(primary),
                                        timelines::print_history(source.history())));

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/cluster/claim_text.h"
+#include "node/discard/door.h"
 
 namespace guccho::sim {
 namespace {
@@ -213,7 +214,8 @@ void Mover::purge(CoreProcess& node) {
   SlotSet foreign;
   slots_.for_each([&](Slot slot) {
     const cluster::SlotTable::Moving* arriving = view->slots->import_of(slot);
-    if (!view->owns(slot) && (arriving == nullptr || !arriving->in_doubt)) foreign.insert(slot);
+    const bool is_foreign = !view->owns(slot) && (arriving == nullptr || !arriving->in_doubt);
+    if (is_foreign && discard::pass(view->proof_for(slot))) foreign.insert(slot);
   });
   purge_data(node, foreign);
 }

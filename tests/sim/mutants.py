@@ -21,7 +21,7 @@ import time
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 import planted  # noqa: E402
 
-COPIED = ["cmake", "node/base", "node/slots", "node/timelines", "node/bus", "node/cluster", "node/outcomes", "node/locks",
+COPIED = ["cmake", "node/base", "node/slots", "node/timelines", "node/discard", "node/bus", "node/cluster", "node/outcomes", "node/locks",
           "tests/sim"]
 LAST_SEED = 10**9
 CPU_SECONDS = 240  # limit for one mutant's seeds, which a busy machine does not shorten
@@ -40,6 +40,7 @@ find_package(spdlog REQUIRED)
 add_subdirectory(node/base)
 add_subdirectory(node/slots)
 add_subdirectory(node/timelines)
+add_subdirectory(node/discard)
 add_subdirectory(node/bus)
 add_subdirectory(node/cluster)
 add_subdirectory(node/outcomes)

@@ -14,6 +14,7 @@ from integration.lib.router import key_in
 from integration.lib.server import GUCCHO, Kind
 from integration.lib.transfer import Program, uri
 from integration.lib.wait import until
+from integration.test_copies import cut_off
 from system.promises.ordeal import Ordeal, info_at, is_complete
 from system.promises.table import Allowed
 from system.promises.workload import run_unit
@@ -87,6 +88,40 @@ class Failures(Ordeal):
             self.expect_others_served(cluster)
             cluster.servers[2].call("CONFIG", "SET", directive, 0)
             self.expect_kept_by(table, cluster)
+
+    def test_slots_that_are_taken_without_their_keys(self):
+        """The first node takes most slots of the second, which sets their keys aside."""
+        cluster, table = self.cluster_with_table(2, 1)
+        taker, owner = cluster.servers[:2]
+        keys = owner.call("DBSIZE")
+        with taker.connect() as connection:
+            connection.pipeline([("CLUSTER", order, 8192, 16382) for order in ("DELSLOTSRANGE", "ADDSLOTSRANGE")]
+                                + [("CLUSTER", "BUMPEPOCH")])
+        until(lambda: owner.info("guccho")["set_aside_copies"] == "1", 20, "the keys are set aside")
+        cluster.wait_healthy()
+        recovered = Program("recover", "--to", uri(taker), "--apply").result()
+        self.assertEqual(recovered["written"], keys - owner.call("DBSIZE"))
+        self.expect_kept_by(table, cluster)
+
+    def test_a_tail_that_is_set_aside_and_recovered(self):
+        cluster, table = self.cluster_with_table(2, 1)
+        primary, replica = cluster.servers[1], cluster.servers[3]
+        cluster.wait_replicated()
+        cut_off(replica)
+        table.take_turns()
+        primary.freeze()
+        cluster.wait_failover(16383, primary)
+        primary.thaw()
+        until(lambda: primary.info("guccho")["set_aside_tails"] == "1", 20, "the tail is set aside")
+        replica.call("CONFIG", "SET", "masteruser", "", "masterauth", "")
+        cluster.wait_healthy()
+        program = Program("recover", "--to", uri(replica), "--overwrite", "--list")
+        self.assertGreater(program.result()["written"], 0)
+        for line in program.lines:  # it deletes no key, so the person does
+            if line.get("state") == "deleted":
+                replica.call("DEL", line["key"])
+        table.close()
+        self.expect_kept_by(table, cluster)
 
     def test_a_flush(self):
         cluster, table = self.cluster_with_table(2, 1)

@@ -208,6 +208,14 @@ def only_one_file_prefetches(tree):
             if "__builtin_prefetch" in line]
 
 
+def keys_leave_by_the_door(tree: Tree) -> list[str]:
+    """A node drops keys only with a Permit, and few places may give the proof for one."""
+    return [f"{name}:{number}: drops keys or gives a proof; see node/discard/door.h" for name in tree.cpp()
+            if name.startswith("node/") and not name.startswith(rules.ERASE_FOR_CLIENTS)
+            for number, line in enumerate(without_comments_and_strings(tree.text(name)).splitlines(), 1)
+            if any(name not in files and re.search(call, line) for call, files in rules.DOOR_CALLS.items())]
+
+
 def bytes_are_copied_as_blocks(tree):
     """g++ 12 compiles std::ranges::copy into a loop over single bytes (node/base/copy.h)."""
     return [f"{name}:{number}: use copy_bytes() of node/base/copy.h, or std::copy" for name in tree.cpp()
@@ -293,4 +301,4 @@ CHECKS = [includes_follow_the_rule, links_follow_the_rule, includes_are_linked, 
           third_party_headers_stay_confined, runtime_types_do_not_leak, only_one_file_prefetches, bytes_are_copied_as_blocks,
           files_say_what_they_are_for, nothing_is_marked_unfinished, no_path_of_one_machine, markdown_links_resolve,
           markdown_source_paths_exist, only_types_tell_types_apart, few_command_names_are_compared, layers_look_down,
-          core_has_no_tangle, nothing_cites_what_readers_lack]
+          core_has_no_tangle, nothing_cites_what_readers_lack, keys_leave_by_the_door]

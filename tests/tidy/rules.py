@@ -6,10 +6,11 @@ ALLOWED = {
     "node/memory": ["node/base"],
     "node/slots": ["node/base"],
     "node/timelines": ["node/base"],
+    "node/discard": ["node/base", "node/timelines"],
     "node/resp": ["node/base"],
     "node/store": ["node/base", "node/slots"],
     "node/bus": ["node/base", "node/slots", "node/timelines"],
-    "node/cluster": ["node/base", "node/slots", "node/timelines", "node/bus"],
+    "node/cluster": ["node/base", "node/slots", "node/timelines", "node/discard", "node/bus"],
     "node/routing": ["node/base", "node/slots", "node/cluster"],
     "node/config": ["node/base"],
     "node/machine": ["node/base", "node/config", "node/files"],
@@ -30,20 +31,20 @@ ALLOWED = {
     "node/locks": ["node/base", "node/slots"],
     "node/pubsub": ["node/base", "node/bus"],
     "node/dataset": ["node/base", "node/locks", "node/config", "node/resp", "node/slots", "node/store", "node/rdb",
-                     "node/commands", "node/files", "node/timelines"],
+                     "node/commands", "node/files", "node/timelines", "node/discard"],
     "node/replication": ["node/base", "node/dataset", "node/oplog", "node/net", "node/files", "node/config", "node/resp",
                          "node/slots", "node/store", "node/rdb", "node/cluster", "node/commands", "node/metrics",
-                         "node/outcomes", "node/locks", "node/timelines"],
+                         "node/outcomes", "node/locks", "node/timelines", "node/discard"],
     # With node/files, since it keeps the record of its last order on disk.
     "node/migration": ["node/base", "node/net", "node/files", "node/config", "node/resp", "node/slots", "node/store",
-                       "node/rdb", "node/cluster", "node/commands", "node/types", "node/dataset", "node/search"],
+                       "node/rdb", "node/cluster", "node/commands", "node/types", "node/dataset", "node/search", "node/discard"],
     "node/persistence": ["node/base", "node/dataset", "node/oplog", "node/files", "node/config", "node/resp", "node/slots",
-                         "node/rdb", "node/commands", "node/metrics", "node/timelines"],
+                         "node/rdb", "node/commands", "node/metrics", "node/timelines", "node/discard"],
     "node/runtime": ["node/base", "node/slots", "node/resp", "node/store", "node/bus", "node/cluster", "node/routing",
                      "node/config", "node/acl", "node/metrics", "node/rdb", "node/scripting", "node/commands",
                      "node/machine", "node/net", "node/files", "node/oplog", "node/dataset", "node/replication",
                      "node/migration", "node/persistence", "node/memory", "node/outcomes", "node/locks", "node/pubsub",
-                     "node/timelines", "node/hotkeys", "node/search", "node/indexer"],
+                     "node/timelines", "node/discard", "node/hotkeys", "node/search", "node/indexer"],
     "node/admin": ["node/base", "node/files", "node/slots", "node/cluster", "node/config", "node/metrics", "node/timelines"],
     "node/supervise": ["node/base"],
     "node/app": ["node"],
@@ -65,7 +66,9 @@ ALLOWED = {
                           "operator/transfer/store"],
     "operator/transfer/archive": ["node/base", "node/commands", "operator/transfer", "operator/transfer/client",
                                   "operator/transfer/store"],
-    "operator/transfer/merge": ["node/base", "node/store", "node/rdb", "node/types", "operator/transfer",
+    "operator/transfer/recover": ["node/base", "node/commands", "operator/transfer", "operator/transfer/client",
+                                  "operator/transfer/store", "operator/transfer/merge"],
+    "operator/transfer/merge": ["node/base", "node/resp", "node/store", "node/rdb", "node/types", "operator/transfer",
                                 "operator/transfer/client", "operator/transfer/store"],
     "operator/transfer/restore": ["node/base", "node/resp", "node/store", "node/commands", "node/persistence", "node/scripting",
                                   "operator/transfer", "operator/transfer/client", "operator/transfer/store",
@@ -106,9 +109,21 @@ USERS_OF_COMMANDS = ["node/dataset", "node/migration", "node/persistence", "node
                      "node/scripting", "node/net", "operator/transfer"]
 MOST_NAME_COMPARISONS = 15
 
+# The door (node/discard). Outside these folders, which run clients' commands, only the listed files may make each call.
+ERASE_FOR_CLIENTS = ("node/store/", "node/types/", "node/commands/")
+DOOR_CALLS = {
+    # These erase keys. The first two files ask for a Permit, and the others are about scratch data, a load or eviction.
+    r"(?:\.|->)flush_slot\(|(?:keyspace|data_|k)(?:\.|->)flush_all\(|keyspace(?:\(\))?(?:\.|->)erase\(": [
+        "node/runtime/worker/workers.cc", "node/migration/slot_purge.cc", "node/runtime/router/commit/scratch.cc",
+        "node/rdb/load.cc", "node/runtime/worker/execution/eviction.cc"],
+    # These give a proof. docs/internals/deletions.md has a row for each.
+    r"\bpass_by_order\(": ["node/discard/door.h", "node/discard/door.cc", "node/runtime/data.cc", "node/dataset/load.cc"],
+    r"\bProof::k(?!None)": ["node/discard/door.cc", "node/cluster/view.h", "node/cluster/roles/leftovers.cc"],
+}
+
 # Folders that compute only: time is passed in, effects are returned. They may link each other, and nothing else of ours
 # but node/base, whose log and random sources they may not include.
-PURE = ["node/outcomes", "node/locks", "node/pubsub", "node/timelines",
+PURE = ["node/outcomes", "node/locks", "node/pubsub", "node/timelines", "node/discard",
         "node/memory", "node/slots", "node/resp", "node/store", "node/bus", "node/cluster", "node/routing", "node/config",
         "node/acl", "node/types", "node/search", "node/indexer", "operator/model", "operator/plan"]
 # In node/types, the rule is for the values and their codecs only.

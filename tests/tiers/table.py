@@ -102,7 +102,8 @@ EVERY_TIER = ["dev", "CMakeLists.txt", "CMakePresets.json", "cmake", "version.tx
 PYTHON_HARNESS = ["tests/run.py", "tests/integration/__init__.py", "tests/integration/lib"]
 PRODUCT = ["node", "operator", "proto", "deploy", "Dockerfile"]
 # The simulators' libraries, and those that the simulator of the whole adds.
-CORE = [f"node/{name}" for name in ("CMakeLists.txt", "base", "slots", "timelines", "bus", "cluster", "outcomes", "locks")]
+CORE = [f"node/{name}" for name in ("CMakeLists.txt", "base", "slots", "timelines", "discard", "bus", "cluster", "outcomes",
+                                     "locks")]
 SIMULATED_OPERATOR = [
     "tests/compat/__init__.py", "tests/compat/last_release.py", "deploy/helm/guccho-operator/files",
     *(f"operator/{name}" for name in ("CMakeLists.txt", "model", "settings", "plan", "engine")),
@@ -159,6 +160,7 @@ TIERS = [
     ], inputs=[*EVERY_TIER, *ALL_CPP]),
     Tier("mutants", When.NIGHTLY, [
         ctests("the simulator's mutants", "mutants", CONFIGURE["release"]),
+        Command(name="the mutants of the door", needs=[PACKAGES], command=["/usr/bin/python3", "tests/sim/whole/mutants.py"]),
         Command(name="the comparison's mutants", needs=[PACKAGES],
                 command=["/usr/bin/python3", "tests/compat/differential/mutants.py"]),
     ]),

@@ -50,10 +50,7 @@ void Claims::drop_claim(bus::Claim claim) {  // NOLINT(performance-unnecessary-v
   std::erase_if(open_rounds_, [&](const Round& round) { return round.subject() == claim; });
   if (claim.from != self_->id) return;
   const Node* owner = slots_.owner(claim.moved.front().first);
-  if (owner != self_) {
-    moves_.remains |= SlotSet::of(claim.moved);
-    move_news_.tell_moves();
-  }
+  if (owner != self_) move_news_.tell_moves();
   const std::optional<RequestId> request = std::exchange(hand_over_, std::nullopt);
   if (!request) return;
   Answer outcome = "OK";
@@ -181,6 +178,7 @@ void Claims::review() {
 }
 
 void Claims::on_claim_request(Node& sender, const bus::Claim& claim) {
+  move_news_.note_claim(claim);
   messenger_.send_claim_message(sender, judge_claim(claim), claim);
 }
 

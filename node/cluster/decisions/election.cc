@@ -64,6 +64,10 @@ const char* Election::reason_not_to_stand() {
   if (data_.replication.diverged) {
     return "ReplicaDiverged: a write of the primary could not be applied here. CLUSTER FAILOVER FORCE accepts its loss";
   }
+  if (own_.outdated) {
+    return "CopyOutdated: this replica lacks the keys of slots that have moved to its shard. A node with these keys "
+           "must come back; or an administrator sends CLUSTER FAILOVER FORCE ACCEPT-LOSS";
+  }
   if (roster_checks_.is_member()) return copies_.primary_is_back_with_more() ? kPrimaryIsBack : nullptr;
   if (const char* reason = copy_age_.data_too_old(); reason != nullptr) return reason;
   if (copies_.primary_is_back_with_more()) return kPrimaryIsBack;

@@ -75,6 +75,7 @@ Answer NodeRequests::handle(const request::Detach&) {
   moves_.of_primary = {};
   self_->shard_id = own_.shard_id = step_.rng.node_id();
   own_.held = {.source = self_->id, .generation = own_.generation};
+  own_.outdated.reset();
   data_.held_partial = false;
   saves_.own_file = true;
   saves_.must_save();
@@ -85,7 +86,7 @@ Answer NodeRequests::handle(const request::Detach&) {
 }
 
 Answer NodeRequests::handle(const request::Failover& r) {
-  return failovers_.request_failover(r);
+  return r.accepts_loss && data_.awaiting.active ? recovery_.accept_loss() : failovers_.request_failover(r);
 }
 
 Answer NodeRequests::handle(const request::Reset& r) {

@@ -59,6 +59,8 @@ Answer ProofRequests::handle(const request::TakeoverOnProof& r) {
   if (!data_.loaded) return refuse(Kind::kLoading, "LOADING Redis is loading the dataset in memory");
   if ((own_.held.source != r.node || origin_of(data_.history, *self_->primary) == Origin::kForeign) && !r.data_gone)
     return refuse(Kind::kNoCopy, "ERR This replica never held its primary's data");
+  if (own_.outdated && !r.data_gone)
+    return refuse(Kind::kNoCopy, "ERR This replica lacks the keys of slots that have moved to its shard");
   step_.log(LogLevel::kWarning,
             fmt::format("Taking over from {}: a supervisor has proof of its death.", r.node.view()));
   roles_.bump_epoch_without_consensus();

@@ -3,6 +3,7 @@
 
 #include <fmt/core.h>
 
+#include <array>
 #include <optional>
 
 namespace guccho::cluster {
@@ -104,7 +105,7 @@ Answer SlotRequests::handle(const request::SetSlotImporting& r) {
   if (!target) return std::unexpected(target.error());
   moves_.importing[r.slot.value] = r.from;
   slots_.note_claimed(r.slot);
-  moves_.remains.erase(r.slot);
+  leftovers_.withdraw_proof(SlotSet::of(std::array{SlotRange{r.slot, r.slot}}));
   return opened();
 }
 

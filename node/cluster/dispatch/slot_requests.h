@@ -8,6 +8,7 @@
 #include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/refusal.h"
+#include "node/cluster/roles/leftovers.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/state/local_data.h"
@@ -31,6 +32,7 @@ struct SlotRequestsUses {
   const Acceptor& acceptor_;
   const RosterChecks& roster_checks_;
   Heartbeats& heartbeats_;
+  Leftovers& leftovers_;
   MoveNews& move_news_;
   RoleChanges& roles_;
   NodeRequests& node_requests_;

@@ -130,6 +130,7 @@ void Snapshots::publish_view() {
   v.held = own_.held;
   v.root = self_->shard_primary().root.name;
   v.released_root = own_.released_root;
+  v.leftovers = own_.leftovers;
   v.loss = own_.loss;
   if (!own_.arrival.from.is_null()) {
     for (const Node* peer : shards_.shard_peers(*self_)) v.shard_peers.push_back(peer->id);

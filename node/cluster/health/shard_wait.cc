@@ -17,6 +17,7 @@ constexpr Millis kLeastShownWait{2000};
 std::string_view ShardWaits::wait_of_primary() {
   const MemberState& m = members_;
   if (!voters_.census().meets_every_majority) return "NoMajority";
+  if (data_.awaiting.active) return own_.outdated ? "FilesOutdated" : "AwaitingReplica";
   if (m.rule.closed || !std::ranges::all_of(m.awaited, &MemberState::Awaited::keeps_up)) {
     return voters_.reaches_quorum() ? "RosterUnconfirmed" : "NoMajority";
   }

@@ -20,7 +20,7 @@ constexpr Millis kQueryPeriod{200};
 void Arrivals::end_arrival() {
   SlotSet copies = std::exchange(own_.arrival, {}).slots;
   if (const auto owned = slots_.of(*self_)) copies -= *owned;
-  moves_.remains |= copies;
+  leftovers_.note_ended_move(copies);
   moves_.arrival = {};
   saves_.note_ended();
   move_news_.tell_moves();
@@ -31,7 +31,7 @@ void Arrivals::drop_copy() {
   if (const auto owned = slots_.of(*self_)) slots -= *owned;
   step_.notice(fmt::format("Slots {} did not pass to this node: their copy is removed", slots.str()));
   end_arrival();
-  move_news_.drop_keys(slots);
+  leftovers_.drop_keys(slots);
 }
 
 bus::Claim Arrivals::query_of() const {
@@ -146,6 +146,7 @@ void Arrivals::review() {
   const Node* source = nodes_.find(arrival.from);
   const Slot first = arrival.slots.ranges().front().first;
   // A replica gets its primary's data. The copy of a forgotten source's slots may be the only one, and stays.
+  if (source == nullptr) leftovers_.withdraw_proof(std::exchange(own_.arrival.slots, {}));
   if (self_->is_replica() || slots_.owner(first) == self_ || source == nullptr) return end_arrival();
   bool elsewhere = later_owner(first) != nullptr;
   Node* successor = nullptr;

@@ -9,6 +9,7 @@
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/refusal.h"
+#include "node/cluster/roles/leftovers.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/roles/whole_slots.h"
@@ -40,6 +41,7 @@ struct ArrivalsUses {
   const Shards& shards_;
   Messenger& messenger_;
   Heartbeats& heartbeats_;
+  Leftovers& leftovers_;
   MoveNews& move_news_;
   RoleChanges& roles_;
   WholeSlotMoves& whole_slots_;

@@ -81,7 +81,7 @@ void LostWrites::record_loss(DataLoss::Kind kind, uint64_t missed_bytes) {
 }
 
 void LostWrites::record_loss_by_promotion(const Node& primary) {
-  if (roster_checks_.is_member() && !data_.replication.diverged) return;
+  if (roster_checks_.is_member() && !data_.replication.diverged && !own_.outdated) return;
   // A former primary without keys may follow a shard that has none either.
   const bool is_foreign =
       origin_of(data_.history, primary) == Origin::kForeign && primary.told.copy.last_write > ReplOffset();
@@ -93,7 +93,7 @@ void LostWrites::record_loss_by_promotion(const Node& primary) {
   const int64_t missed = missed_bytes_of(primary);
   const bool never_followed = own_.held.source == self_->id && primary.failed();
   if (missed == 0 && !never_followed && !may_be_outdated(primary) && !data_.replication.diverged &&
-      !roster_checks_.is_non_member())
+      !roster_checks_.is_non_member() && !own_.outdated)
     return;
   step_.log(LogLevel::kWarning, fmt::format("DataLost: this replica was not in sync and takes over: it {}.",
                                             missed == 0 ? "may lack the last writes"

@@ -56,6 +56,14 @@ void Ownership::note_unclaimed(Node& owner, ConfigEpoch epoch, const SlotSet& cl
   });
 }
 
+// The target has offered a claim only when its shard had all keys of the claim's slots.
+SlotSet Ownership::claimed_by_move(const Node& source, const Node& target) const {
+  const bus::Claim* claim = acceptor_.claim_about(source.id);
+  if (claim != nullptr && claim->from == source.id && claim->to == target.id) return SlotSet::of(claim->moved);
+  const bool was_asked = &source != self_ && moves_.claim_of_primary.peer == target.id;
+  return was_asked && has_announced_move(source, target) ? moves_.claim_of_primary.slots : SlotSet();
+}
+
 // A slot is rebound only to a greater config epoch; an unowned one, and one that its owner has given up, to anybody.
 void Ownership::rebind(Node& claimant, ConfigEpoch epoch, const SlotSet& claimed) {
   Node* mine = &self_->shard_primary();
@@ -63,6 +71,7 @@ void Ownership::rebind(Node& claimant, ConfigEpoch epoch, const SlotSet& claimed
   size_t lost = 0;
   SlotSet lost_slots;
   SlotSet lost_by_shard;
+  bool takes_from_others = false;
   std::vector<NodeId> replaced;  // who had no other slots
   claimed.for_each([&](Slot s) {
     Node* owner = slots_.owner(s);
@@ -79,6 +88,7 @@ void Ownership::rebind(Node& claimant, ConfigEpoch epoch, const SlotSet& claimed
     const auto leaving = moves_.migrating.find(s.value);
     const bool expected = agreed || (leaving != moves_.migrating.end() && leaving->second == claimant.id);
     if (owner == self_) moves_.migrating.erase(s.value);
+    takes_from_others |= owner != nullptr && owner != mine;
     if (owner == mine) {
       new_primary = &claimant;
       ++lost;
@@ -94,6 +104,7 @@ void Ownership::rebind(Node& claimant, ConfigEpoch epoch, const SlotSet& claimed
   });
   if (!lost_slots.empty()) roles_.note_lost_slots();
   for (const NodeId& old : replaced) move_news_.replace_in_moves(old, claimant.id);
+  if (takes_from_others && &claimant == self_->primary) outdated_copy_.note_gained_slots(epoch);
   if (new_primary == nullptr) {
     // Our primary became a replica of another: follow that one.
     Node* primary = self_->primary;
@@ -107,27 +118,25 @@ void Ownership::rebind(Node& claimant, ConfigEpoch epoch, const SlotSet& claimed
   Node* next = shards_.successor_of(*mine);
   if (next == nullptr && (config_.allow_replica_migration || all_from_us)) next = &claimant;
   const bool follows_next = mine->slot_count == 0 && next != nullptr;
+  SlotSet moved = claimed_by_move(*mine, claimant);
+  moved &= lost_by_shard;
+  if (mine == self_) leftovers_.note_ended_move(moved);
   // The primary may end before it has deleted these keys, or told of them.
-  if (mine != self_ && !follows_next && mine->version.knows_claims()) {
-    ShardMoves& told = moves_.of_primary;
-    lost_by_shard.for_each([&](Slot s) {
-      const bool was_moved = has_announced_move(*mine, claimant) || told.migrating.contains(s.value);
-      (was_moved ? told.useless : told.taken).insert(s);
-    });
+  if (mine != self_ && mine->version.knows_claims()) {
+    moves_.of_primary.useless |= moved;
+    if (!follows_next) moves_.of_primary.taken |= lost_by_shard;
   }
   if (follows_next) {
     step_.log(LogLevel::kWarning,
               fmt::format("This shard's last slot is gone: becoming a replica of {}", next->id.view()));
+    if (takes_from_others && next == &claimant && moved.empty()) outdated_copy_.note_gained_slots(epoch);
     roles_.follow(*next, "it took over our slots with a newer epoch");
   } else if (!lost_slots.empty() && claimant.shard_id == self_->shard_id) {
     // A successor has probably given the other slots away. This node may have to replace it before the next sync.
     moves_.spare |= lost_slots;
     moves_.spare_until = step_.now + kUnownedAfter;
   } else if (!lost_slots.empty()) {
-    // After a restart, only the open claim tells that these slots were moving.
-    const bus::Claim* claim = acceptor_.claim_about(self_->id);
-    const bool were_moved = claim != nullptr && claim->to == claimant.id && SlotSet::of(claim->moved) == lost_slots;
-    move_news_.drop_keys(lost_slots, !were_moved);
+    leftovers_.drop_keys(lost_slots);
   }
 }
 
@@ -238,6 +247,18 @@ void Ownership::on_update(const bus::UpdateBody& body) {
   note_unclaimed(*n, body.config_epoch, body.slots != nullptr ? *body.slots : SlotSet());
 }
 
+// The files may have the keys of slots that a successor has taken, or that this node lost without a move.
+void Ownership::on_event(const DatasetLoaded& e) {
+  if (!self_->is_primary()) return;
+  const SlotSet unproven = leftovers_.unproven_among(leftovers_.foreign_among(e.non_empty));
+  if (unproven.empty()) return;
+  step_.log(LogLevel::kWarning, fmt::format("The files have keys of {} slots that this node does not own. It sets them "
+                                            "aside once all primaries have answered.",
+                                            unproven.size()));
+  moves_.spare |= unproven;
+  moves_.spare_until = step_.now + kUnownedAfter;
+}
+
 // If no primary claims this node's other slots, an administrator has divided the shard, and the keys are useless here.
 void Ownership::review_spare_keys() {
   MoveState& m = moves_;
@@ -245,13 +266,7 @@ void Ownership::review_spare_keys() {
   if (self_->is_replica()) return m.spare.clear();
   if (has_silent_primary()) m.spare_until = step_.now + kUnownedAfter;
   if (step_.now < m.spare_until + 2 * unclaimed_delay()) return;
-  const SlotSet useless = SlotSet::where([&](Slot s) {
-    const bool arrives =
-        m.importing.contains(s.value) || m.receiving.slots.contains(s) || own_.arrival.slots.contains(s);
-    return m.spare.contains(s) && !arrives && slots_.owner(s) != nullptr && slots_.owner(s) != self_;
-  });
-  m.spare.clear();
-  if (!useless.empty()) move_news_.drop_keys(useless, true);
+  leftovers_.drop_keys(leftovers_.foreign_among(std::exchange(m.spare, {})));
 }
 
 // A slot that nobody claims: the owner that we believe in would send clients on, perhaps in a circle.

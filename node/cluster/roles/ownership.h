@@ -7,6 +7,8 @@
 #include "node/cluster/queries/shards.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/arrival.h"
+#include "node/cluster/roles/leftovers.h"
+#include "node/cluster/roles/outdated_copy.h"
 #include "node/cluster/roles/restart_check.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/roles/shard_moves.h"
@@ -31,6 +33,8 @@ struct OwnershipUses {
   Acceptor& acceptor_;
   const Shards& shards_;
   Messenger& messenger_;
+  Leftovers& leftovers_;
+  OutdatedCopy& outdated_copy_;
   MoveNews& move_news_;
   RoleChanges& roles_;
   RestartChecks& restart_checks_;
@@ -44,6 +48,7 @@ class Ownership : private OwnershipUses {
   void on_role_claim(Node& sender, const bus::Header& h);
   void on_slot_claims(Node& sender, const bus::Header& h);
   void on_update(const bus::UpdateBody& body);
+  void on_event(const DatasetLoaded& e);
   void review_spare_keys();
   void release_unclaimed();
   // Takes the ledger's rosters in too.
@@ -54,6 +59,7 @@ class Ownership : private OwnershipUses {
   bool free_to_claim(Slot s, ConfigEpoch epoch) const;
   void note_unclaimed(Node& owner, ConfigEpoch epoch, const SlotSet& claimed);
   void rebind(Node& claimant, ConfigEpoch epoch, const SlotSet& claimed);
+  SlotSet claimed_by_move(const Node& source, const Node& target) const;
   void correct_old_claims(Node& sender, const bus::Header& h);
   bool has_exactly(const Node& n, const SlotSet& slots) const;
   bool has_silent_primary() const;

@@ -28,8 +28,8 @@ constexpr Millis kHearOthers{200};
 constexpr Millis kAskCandidateAgain{3000};
 // With an older copy of the data (a snapshot), or when only nodes that are not known as our replicas are silent, or
 // Redis replicas, which cannot tell what they hold, we wait this many T, then serve what we have, as Redis would. While
-// a Guccho replica is silent and we have no data at all there is no such end: only its answer or an administrator's
-// word.
+// a Guccho replica is silent, and we have no data at all or know ours to be outdated, there is no such end: only its
+// answer or an administrator's word.
 constexpr int kBoundedWait = 10;
 
 }  // namespace
@@ -43,6 +43,14 @@ bool Recovery::is_our_shards(const NodeId& source) const {
   const Node* node = nodes_.find(source);
   // A replica that has lost its own file tells a made-up shard until it hears its primary.
   return node == nullptr || node->primary == self_ || node->shard_id.is_null() || node->shard_id == self_->shard_id;
+}
+
+// Files that call this node a replica know its present replica as their primary.
+bool Recovery::is_of_our_shard(const Node& n) const {
+  if (n.primary == self_) return true;
+  if (n.owns_slots() || (n.primary != nullptr && n.primary->owns_slots())) return false;
+  return n.shard_id == self_->shard_id ||
+         (!n.primary_at_start.is_null() && n.primary_at_start == self_->primary_at_start);
 }
 
 // A replica that synced before it heard our generation says 0: unknown, so it may. A former primary that offers its own
@@ -95,6 +103,7 @@ Recovery::Holders Recovery::look_for_holders() {
     if (n == self_ || n->in_handshake() || (redis && n->primary != self_)) continue;
     if (!n->generation_heard) {
       h.unheard = true;
+      h.own_unheard |= !redis && is_of_our_shard(*n);
       h.expected |= !redis && n->primary == self_ && !n->has(bus::kFlagPfail | bus::kFlagFail);
       // Whoever owns no slots may have begun to follow us since our nodes.conf was written.
       h.must_wait |= !redis && (n->primary == self_ || !n->owns_slots());
@@ -126,6 +135,7 @@ void Recovery::record_loss_by_restart(bool older_copy) {
 void Recovery::serve_what_we_have(const std::string& why, bool loss_accepted) {
   step_.log(LogLevel::kWarning, why);
   record_loss_by_restart(data_.awaiting.bounded);
+  outdated_copy_.end();
   data_.awaiting = AwaitingTakeover();
   data_.shard_made_up = false;
   if (loss_accepted) own_.loss_accepted = true;
@@ -174,11 +184,12 @@ void Recovery::load_as_primary(const DatasetLoaded& e) {
   using Outcome = DatasetLoaded::Outcome;
   const bool known = own_.generation.value != 0;
   // What was complete when it was saved may itself have been what was left after a loss.
-  const bool was_whole = own_.held.source == self_->id;
+  const bool was_whole = own_.held.source == self_->id && !own_.outdated;
   // An owner of slots whose generation is not known (our own file was lost, or redis-server wrote the nodes.conf) held
   // data, as far as anybody can tell: whatever was loaded, a replica may hold more.
   const bool lost = known ? e.outcome != Outcome::kComplete || !was_whole : self_->owns_slots();
-  const bool older_copy = e.outcome == Outcome::kPartial || (!known && e.outcome == Outcome::kComplete);
+  const bool older_copy =
+      e.outcome == Outcome::kPartial || ((!known || own_.outdated) && e.outcome == Outcome::kComplete);
   own_.generation = generations_.next_generation();
   // An accepted loss stays accepted, since a replica may not have synced yet.
   own_.loss_accepted &= !lost;
@@ -190,6 +201,7 @@ void Recovery::load_as_primary(const DatasetLoaded& e) {
   }
   own_.base = own_.generation;
   if (nodes_.size() == 1) {
+    outdated_copy_.end();
     record_loss_by_restart(older_copy);
     own_.held = {.source = self_->id, .generation = own_.generation};
     data_.shard_made_up = false;
@@ -239,8 +251,9 @@ void Recovery::on_event(const DatasetLoaded& e) {
   }
 }
 
-void Recovery::await_better_copy(const Node& replica, const TimelineHistory& files) {
+void Recovery::await_better_copy(const TimelineHistory& files) {
   step_.mark(Mark::kFilesOutdated);
+  outdated_copy_.note(self_->config_epoch);
   own_.base = own_.generation;
   own_.held = {};
   saves_.must_save_own();
@@ -251,10 +264,6 @@ void Recovery::await_better_copy(const Node& replica, const TimelineHistory& fil
                     .files = files,
                     .since = step_.now,
                     .has_complete_files = true};
-  step_.log(LogLevel::kWarning,
-            fmt::format("FilesOutdated: replica {} has writes that the files of this primary lack. This "
-                        "primary serves nothing, and hands its role over.",
-                        replica.id.view()));
   tick();
 }
 
@@ -273,7 +282,10 @@ void Recovery::tick() {
     step_.wake_at(*a.first_holder_heard + wait);
     return;
   }
-  const bool time_is_up = step_.now - a.since > config_.node_timeout * kBoundedWait;
+  // Outdated files may not know the shard's replicas, but those would have called by then.
+  const int timeouts = own_.outdated && self_->replicas.empty() ? 1 : kBoundedWait;
+  const bool time_is_up = step_.now - a.since > config_.node_timeout * timeouts;
+  if (own_.outdated && (holders.own_unheard || holders.unreachable)) return;
   if (!holders.unheard && !holders.unreachable) {
     // Replicas with less than our older copy may replace what they have by it.
     serve_what_we_have(a.bounded ? "No replica holds more than the files of this primary: it serves them."

@@ -12,6 +12,7 @@
 #include "node/cluster/refusal.h"
 #include "node/cluster/roles/generations.h"
 #include "node/cluster/roles/lost_writes.h"
+#include "node/cluster/roles/outdated_copy.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/roles/roster.h"
 #include "node/cluster/state/candidacy.h"
@@ -40,6 +41,7 @@ struct RecoveryUses {
   const Copies& copies_;
   Heartbeats& heartbeats_;
   LostWrites& lost_writes_;
+  OutdatedCopy& outdated_copy_;
   const Generations& generations_;
   RoleChanges& roles_;
   const Rosters& rosters_;
@@ -51,8 +53,8 @@ class Recovery : private RecoveryUses {
 
   void load_as_primary(const DatasetLoaded& e);
   void on_event(const DatasetLoaded& e);
-  // The files of this primary looked complete, but the replica has writes that they lack.
-  void await_better_copy(const Node& replica, const TimelineHistory& files);
+  // The files of this primary looked complete, but its shard has had writes that they lack.
+  void await_better_copy(const TimelineHistory& files);
   void tick();
   void on_generation(Node& sender);
   Answer accept_loss();
@@ -64,10 +66,12 @@ class Recovery : private RecoveryUses {
     bool unreachable = false;  // a replica holds it but cannot be asked now
     bool expected = false;     // a known replica has not spoken yet, and is not suspected
     bool must_wait = false;    // one of those is known as our Guccho replica: its silence decides nothing
+    bool own_unheard = false;  // one of the unheard nodes belongs to this shard
     bool foreign = false;      // a replica has data of another root
   };
 
   bool is_our_shards(const NodeId& source) const;
+  bool is_of_our_shard(const Node& n) const;
   bool holds_our_data(const Node& r) const;
   bool better(const Node& a, const Node* b) const;
   bool holds_more(const Node& r) const;

@@ -89,6 +89,7 @@ void RestartChecks::resume_forgotten_role(const bus::UpdateBody& told) {
   manual_failovers_.end();
   saves_.must_save();
   const bool has_copy = !own_.held.source.is_null();
+  outdated_copy_.note(told.config_epoch);
   recovery_.load_as_primary({.outcome = has_copy ? DatasetLoaded::Outcome::kPartial : DatasetLoaded::Outcome::kNothing,
                              .offset = data_.replication.offset,
                              .non_empty = data_.non_empty,
@@ -101,7 +102,7 @@ void RestartChecks::resume_forgotten_role(const bus::UpdateBody& told) {
 
 // The replica that takes over must find its primary with all of the shard's slots.
 void RestartChecks::resume_forgotten_slots(const bus::UpdateBody& told) {
-  if (!(data_.awaiting.active || data_.restart.waits) || told.slots == nullptr) return;
+  if (service_.served_until || told.slots == nullptr || told.slots->empty()) return;
   step_.log(LogLevel::kWarning, fmt::format("FilesOutdated: this node has reached epoch {}, and its files are older.",
                                             told.config_epoch.value));
   told.slots->for_each([&](Slot s) {
@@ -110,6 +111,11 @@ void RestartChecks::resume_forgotten_slots(const bus::UpdateBody& told) {
   self_->config_epoch = told.config_epoch;
   acceptor_.observe_epoch(CurrentEpoch(told.config_epoch.value));
   saves_.must_save();
+  outdated_copy_.note(told.config_epoch);
+  if (data_.loaded && !data_.awaiting.active) {
+    const TimelineHistory files = std::exchange(data_.restart, {}).files;
+    recovery_.await_better_copy(files.is_known() ? files : data_.history);
+  }
   heartbeats_.broadcast_pong();
 }
 
@@ -133,8 +139,12 @@ void RestartChecks::review() {
       waits |= step_.now - replica->heard < config_.node_timeout;
     } else {
       set_waiting(false);
+      step_.log(LogLevel::kWarning,
+                fmt::format("FilesOutdated: replica {} has writes that the files of this primary lack. This "
+                            "primary serves nothing, and hands its role over.",
+                            replica->id.view()));
       // The node's own history may have grown meanwhile, by the deletion of keys whose slots it has lost.
-      return recovery_.await_better_copy(*replica, std::exchange(data_.restart, {}).files);
+      return recovery_.await_better_copy(std::exchange(data_.restart, {}).files);
     }
   }
   set_waiting(waits);

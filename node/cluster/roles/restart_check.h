@@ -7,6 +7,7 @@
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/lost_writes.h"
 #include "node/cluster/roles/manual_failover.h"
+#include "node/cluster/roles/outdated_copy.h"
 #include "node/cluster/roles/recovery.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/local_data.h"
@@ -33,6 +34,7 @@ struct RestartChecksUses {
   Acceptor& acceptor_;
   Heartbeats& heartbeats_;
   LostWrites& lost_writes_;
+  OutdatedCopy& outdated_copy_;
   ManualFailovers& manual_failovers_;
   Recovery& recovery_;
 };

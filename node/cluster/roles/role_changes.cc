@@ -39,6 +39,7 @@ void RoleChanges::take_over(const std::string& reason) {
   if (roster_checks_.own_standing() != bus::Standing()) acceptor_.void_rosters_of(self_->id, self_->config_epoch);
   nodes_.make_primary(*self_);
   own_.released_root = TimelineName();
+  outdated_copy_.end();
   if (old != nullptr) {
     self_->root = old->root;
     if (const auto slots = slots_.claimed_by(*old)) {

@@ -11,6 +11,7 @@
 #include "node/cluster/roles/generations.h"
 #include "node/cluster/roles/lost_writes.h"
 #include "node/cluster/roles/manual_failover.h"
+#include "node/cluster/roles/outdated_copy.h"
 #include "node/cluster/roles/roots.h"
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/state/candidacy.h"
@@ -44,6 +45,7 @@ struct RoleChangesUses {
   Heartbeats& heartbeats_;
   LostWrites& lost_writes_;
   Roots& roots_;
+  OutdatedCopy& outdated_copy_;
   MoveNews& move_news_;
   ManualFailovers& manual_failovers_;
   Generations& generations_;

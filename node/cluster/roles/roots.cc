@@ -40,15 +40,19 @@ void Roots::learn_root_of_own_shard(const Node& sender, const bus::ShardRoot& to
   set_root(primary, {primary.root.name, told.version + 1});
 }
 
+// An administrator may give slots to the target of a running move. A primary that runs sets their keys aside, so its
+// replica needs a claim only if the primary has stopped.
 bool Roots::has_moved_its_slots_to(const Node& former, const Node& target) const {
   if (former.owns_slots()) return false;
+  SlotSet kept = data_.non_empty;
   if (&former != self_) {
     const auto goes_to_target = [&](const auto& move) { return move.second == target.id; };
-    return has_announced_move(former, target) || std::ranges::any_of(moves_.of_primary.migrating, goes_to_target);
+    if (std::ranges::any_of(moves_.of_primary.migrating, goes_to_target)) return true;
+    return has_announced_move(former, target) && (is_reachable(former) || (kept -= moves_.of_primary.useless).empty());
   }
-  SlotSet kept = data_.non_empty;
-  kept -= moves_.remains;
-  return (data_.loaded && kept.empty()) || move_checks_.target_of_move() == target.id;
+  if (!data_.loaded) return move_checks_.target_of_move() == target.id;
+  if (moves_.leaving.peer == target.id && !move_checks_.can_confirm(*self_, target)) kept -= moves_.leaving.slots;
+  return (kept -= own_.leftovers).empty();
 }
 
 void Roots::on_history_info(Node& sender, const bus::HistoryInfo& info) {

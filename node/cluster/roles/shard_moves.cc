@@ -15,8 +15,6 @@
 #include <string_view>
 #include <utility>
 
-#include "node/cluster/invariant.h"
-
 namespace guccho::cluster {
 namespace {
 
@@ -116,8 +114,8 @@ void MoveNews::inherit_moves() {
   useless.for_each([&](Slot s) {
     if (!is_foreign(s)) useless.erase(s);
   });
-  if (!useless.empty()) drop_keys(useless);
-  if (!taken.empty()) drop_keys(taken, true);
+  leftovers_.note_ended_move(useless);
+  leftovers_.drop_keys(useless |= taken);
   step_.changes.note_topology();
 }
 
@@ -139,9 +137,14 @@ void MoveNews::replace_in_moves(const NodeId& old, const NodeId& successor) {
   tell_moves();
 }
 
-void MoveNews::drop_keys(const SlotSet& foreign, bool may_be_last_copy) {
-  foreign.for_each([&](Slot s) { require(slots_.owner(s) != self_, "a node deletes no keys of its own slots"); });
-  step_.emit(DropKeysInSlots{.slots = foreign, .may_be_last_copy = may_be_last_copy});
+// The target's heartbeat may have overtaken the claim.
+void MoveNews::note_claim(const bus::Claim& claim) {
+  if (self_->primary == nullptr || self_->primary->id != claim.from) return;
+  moves_.claim_of_primary = {.slots = SlotSet::of(claim.moved), .peer = claim.to};
+  moves_.claim_of_primary.slots.for_each([&](Slot s) {
+    const Node* owner = slots_.owner(s);
+    if (owner != nullptr && owner->id == claim.to) moves_.of_primary.useless.insert(s);
+  });
 }
 
 bool MoveNews::all_know() const {

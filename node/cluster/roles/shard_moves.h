@@ -1,4 +1,4 @@
-// Tells this primary's replicas of slots that move, and deletes the keys that a move has left.
+// Tells this primary's replicas of slots that move. A replica that takes over goes on from there.
 #pragma once
 
 #include <string>
@@ -6,6 +6,7 @@
 #include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/messages/messenger.h"
 #include "node/cluster/persisted.h"
+#include "node/cluster/roles/leftovers.h"
 #include "node/cluster/state/membership.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/node.h"
@@ -25,6 +26,7 @@ struct MoveNewsUses {
   MoveState& moves_;
   Messenger& messenger_;
   Heartbeats& heartbeats_;
+  Leftovers& leftovers_;
 };
 
 class MoveNews : private MoveNewsUses {
@@ -37,8 +39,8 @@ class MoveNews : private MoveNewsUses {
   void inherit_moves();
   // A node took another one's place, and with it the slots that move to or from it.
   void replace_in_moves(const NodeId& old, const NodeId& successor);
-  // The slots must belong to other nodes.
-  void drop_keys(const SlotSet& foreign, bool may_be_last_copy = false);
+  // Some node asks for votes on this claim.
+  void note_claim(const bus::Claim& claim);
   // Answers once our replicas know which slots are ours, or do not say so in time.
   void answer_when_known(RequestId request, std::string text);
   void settle_awaited();

@@ -9,6 +9,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "node/cluster/whole_slots.h"
 
@@ -71,7 +72,9 @@ void WholeSlotMoves::take_newest_epoch(uint64_t lead) {
 
 Answer WholeSlotMoves::handle(const request::LeaveSlots& r) {
   if (r.slots.empty()) {
-    moves_.leaving = {};
+    // An administrator may have given the slots to the target before their keys were there.
+    SlotSet taken = leftovers_.unproven_among(leftovers_.foreign_among(std::exchange(moves_.leaving, {}).slots));
+    leftovers_.drop_keys(taken -= moves_.spare);
     return shown();
   }
   const auto target = other_primary(r.to);
@@ -115,17 +118,25 @@ OrRefusal<Node*> WholeSlotMoves::check_import(const SlotSet& slots, const NodeId
     return refuse(Kind::kSlotMoving, fmt::format("{}{} arrives from {}, key by key", kOpenSlot, s->value,
                                                  moves_.importing[s->value].view()));
   }
+  // The move would replace these keys.
+  if (const SlotSet held = leftovers_.unproven_among(leftovers_.foreign_among(slots)); !held.empty()) {
+    leftovers_.drop_keys(held);
+    return refuse(Kind::kUndecided, fmt::format("TRYAGAIN The target first sets aside the keys that it has in slot {}",
+                                                held.ranges().front().first.value));
+  }
   return source;
 }
 
 Answer WholeSlotMoves::handle(const request::ReceiveSlots& r) {
   if (r.slots.empty()) {
-    moves_.remains |= moves_.receiving.slots;
-    moves_.receiving = {};
+    leftovers_.note_ended_move(std::exchange(moves_.receiving, {}).slots);
     return shown();
   }
   if (const auto source = check_import(r.slots, r.from); !source) return std::unexpected(source.error());
   moves_.receiving = {.slots = r.slots, .peer = r.from};
+  // This switch takes the slots only by a step of this node, so after a crash the keys are copies.
+  leftovers_.note_ended_move(r.slots);
+  saves_.save_now();
   move_news_.tell_moves();
   return shown();
 }
@@ -166,7 +177,7 @@ Answer WholeSlotMoves::handle(const request::GiveSlots& r) {
   const bool had_slots = self_->owns_slots();
   r.slots.for_each([&](Slot s) { slots_.assign(s, **target); });
   moves_.leaving = {};
-  moves_.remains |= r.slots;
+  leftovers_.note_ended_move(r.slots);
   move_news_.tell_moves();
   saves_.soon = true;  // the new owner's claim is on disk there
   if (had_slots && !self_->owns_slots() && config_.allow_replica_migration) {

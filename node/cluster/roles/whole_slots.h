@@ -10,6 +10,7 @@
 #include "node/cluster/queries/move_checks.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/refusal.h"
+#include "node/cluster/roles/leftovers.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/state/membership.h"
@@ -36,6 +37,7 @@ struct WholeSlotMovesUses {
   const MoveChecks& move_checks_;
   const Copies& copies_;
   Heartbeats& heartbeats_;
+  Leftovers& leftovers_;
   MoveNews& move_news_;
   RoleChanges& roles_;
 };

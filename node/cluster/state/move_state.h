@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -47,9 +48,11 @@ struct MoveState {
   WholeSlots receiving;
   ArrivalState arrival;
   SlotSet remains;  // given away as a whole, and not emptied yet
-  SlotSet spare;    // lost to a node of this shard, and not emptied (ownership.cc)
+  SlotSet spare;    // lost to a node of this shard or before the start, and not emptied (ownership.cc)
   Instant spare_until{};
-  ShardMoves of_primary;  // as this replica's primary told them
+  std::optional<SlotSet> to_drop;  // once this primary knows that its copy is the one to serve (leftovers.cc)
+  ShardMoves of_primary;           // as this replica's primary told them
+  WholeSlots claim_of_primary;     // the last one for which it has asked
   Instant told_at{};
   bool told_any = false;  // the last message to the replicas listed a move
   std::vector<AwaitedAnswer> awaited;

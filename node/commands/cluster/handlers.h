@@ -13,6 +13,7 @@ namespace handlers {
 void asking(Context& c);
 void cluster_addslots(Context& c);
 void cluster_addslotsrange(Context& c);
+void cluster_setaside(Context& c);
 void cluster_archive(Context& c);
 void cluster_backup(Context& c);
 void cluster_bumpepoch(Context& c);

@@ -321,8 +321,7 @@ struct Control::Performer {
   }
   void operator()(const cluster::DropKeysInSlots& e) {
     Node& node = c.node_;
-    const auto drop = [&node, e] { e.may_be_last_copy ? node.files().set_keys_aside(e.slots) : node.files().drop_keys(e.slots); };
-    c.in_section(drop, [&node] { node.log_grew(); });
+    c.in_section([&node, e] { node.files().drop_keys(e.slots, e.proof); }, [&node] { node.log_grew(); });
   }
   void operator()(const cluster::PauseWrites& e) {
     const auto pause = [&node = c.node_, until = e.until] {

@@ -1,4 +1,4 @@
-// A worker: one thread with one event loop, the keyspaces of its slots, and the connections that it accepted. The loop
+// A worker: one thread with one event loop, the keyspaces of its slots, and the connections that it was given. The loop
 // is its own job. Each other job has a part. The parts lie in layers, one a folder, and each gets the parts below it
 // that it uses. No part knows this class.
 //
@@ -114,7 +114,9 @@ class Worker final : public WorkerState, public migration::Worker, public datase
   void watch_key(Database db, std::string_view key, const commands::WatchFlag& changed) override {
     watches_.add(key, changed, false, db);
   }
-  void announce_drop(Database db, std::span<const std::string> keys) override { executor_.announce_drop(db, keys); }
+  void announce_drop(Database db, std::span<const std::string> keys, const discard::Permit& /*permit*/) override {
+    executor_.announce_drop(db, keys);
+  }
   std::string_view apply(dataset::Source source, const commands::CommandSpec& spec,
                          std::span<const std::string_view> args, dataset::Place place) override {
     return executor_.apply(source, spec, args, place);

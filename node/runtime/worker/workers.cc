@@ -175,18 +175,23 @@ void Workers::swap_databases(Database a, Database b) {
   for (auto& w : workers_) w->databases().exchange(a, b);
 }
 
-void Workers::flush_all() {
+void Workers::flush_all(const discard::Permit& /*permit*/) {
   all_keys_go();
   for (store::Keyspace* keyspace : keyspaces()) keyspace->flush_all();
 }
 
-void Workers::drop_keys(const SlotSet& slots) {
+void Workers::drop_keys(const SlotSet& slots, const discard::Permit& permit) {
+  constexpr size_t kKeysPerRequest = 256;
   if (node_.locked_slots().intersects(slots)) node_.undo_all_tentative();
-  slots.for_each([this](Slot slot) {
+  slots.for_each([&](Slot slot) {
     Worker& w = at(owner_of(slot));
     w.databases().for_each([&](Database db, store::Keyspace& keyspace) {
-      keyspace.for_each_in_slot(slot,
-                                [&](const store::Entry& e) { w.announce_drop(db, std::array{std::string(e.key())}); });
+      std::vector<std::string> keys;
+      keyspace.for_each_in_slot(slot, [&](const store::Entry& e) {
+        keys.emplace_back(e.key());
+        if (keys.size() == kKeysPerRequest) w.announce_drop(db, std::exchange(keys, {}), permit);
+      });
+      if (!keys.empty()) w.announce_drop(db, keys, permit);
       keyspace.flush_slot(slot);
     });
   });

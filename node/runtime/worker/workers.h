@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "node/commands/host.h"
+#include "node/discard/door.h"
 #include "node/slots/slots.h"
 
 namespace guccho::runtime {
@@ -60,9 +61,9 @@ class Workers final : public commands::DataHost {
   // ---- inside the exclusive section ----
   store::Keyspace& keyspace_of(Slot slot, Database db) override;
   void swap_databases(Database a, Database b) override;
-  void flush_all();
+  void flush_all(const discard::Permit& permit);
   // Erases the keys of slots that another node owns now, and tells our replicas.
-  void drop_keys(const SlotSet& slots);
+  void drop_keys(const SlotSet& slots, const discard::Permit& permit);
   // Before all keys are removed: tells watchers, blocked clients and client-side caches.
   void all_keys_go();
   // Likewise for EffectSink::replacing_databases().

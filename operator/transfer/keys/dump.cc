@@ -14,6 +14,8 @@
 namespace guccho::transfer {
 namespace {
 
+constexpr int64_t kFooter = 10;  // of a payload: version and checksum
+
 // Servers before Redis 7 lack PEXPIRETIME, so both are asked.
 Status ask_for_key(Connection& server, std::string_view key) {
   Status sent;
@@ -59,7 +61,6 @@ std::string head_of_record(char type, std::string_view name, int64_t expiry) {
 }
 
 Status read_key(Connection& server, std::string_view name, KeySink& sink, ScanRecorder* recorder) {
-  constexpr int64_t kFooter = 10;  // version and checksum
   constexpr int64_t kLineEnd = 2;
   const Result<int64_t> expiry = read_expiry(server);
   const Result<std::string> head = expiry ? server.line() : std::unexpected(expiry.error());
@@ -67,20 +68,13 @@ Status read_key(Connection& server, std::string_view name, KeySink& sink, ScanRe
   const int64_t size = number_in(std::string_view(*head).substr(1));
   if (size < 0) return {};
   if (size <= kFooter) return fail(fmt::format("{}: DUMP of {} gave no payload", server.name(), quoted_key(name)));
-  RdbInput input(fmt::format("{}, key {}", server.name(), quoted_key(name)), sink);
-  const auto take = [&](std::string_view bytes) {
-    const Status fed = input.feed(bytes);
-    return fed ? record_to(recorder, bytes) : fed;
-  };
+  DumpInput input(fmt::format("{}, key {}", server.name(), quoted_key(name)), name, *expiry,
+                  static_cast<uint64_t>(size), sink, std::bind_front(record_to, recorder));
   for (int64_t at = 0; at < size + kLineEnd;) {
     if (Status read = server.input().empty() ? server.read_more() : Status(); !read) return read;
-    const std::string_view bytes =
-        server.input().view().substr(0, at == 0 ? 1 : static_cast<size_t>(size + kLineEnd - at));
-    const std::string_view value = bytes.substr(0, static_cast<size_t>(std::max<int64_t>(size - kFooter - at, 0)));
-    Status fed = at == 0 ? input.feed(stream_header(is_valkey_type(bytes[0]))) : Status();
+    const std::string_view bytes = server.input().view().substr(0, static_cast<size_t>(size + kLineEnd - at));
     if (at == 0 && recorder != nullptr) recorder->note_type(bytes[0]);
-    if (fed) fed = at == 0 ? take(head_of_record(bytes[0], name, *expiry)) : take(value);
-    if (!fed) return fed;
+    if (Status fed = input.feed(bytes); !fed) return fed;
     at += static_cast<int64_t>(bytes.size());
     server.input().consume(bytes.size());
   }
@@ -179,6 +173,22 @@ Result<std::optional<int64_t>> count_guccho_indexes(Connection& server) {
   if (!info && server.is_broken()) return std::unexpected(info.error());
   const std::string_view count = info_field(info.value_or(""), "search_indexes");
   return count.empty() ? std::nullopt : std::optional<int64_t>(number_in(count));
+}
+
+Status DumpInput::take(std::string_view bytes) {
+  const Status fed = input_.feed(bytes);
+  return fed && record_ ? record_(bytes) : fed;
+}
+
+Status DumpInput::feed(std::string_view bytes) {
+  if (at_ == 0 && !bytes.empty()) {
+    if (Status fed = input_.feed(stream_header(is_valkey_type(bytes[0]))); !fed) return fed;
+    if (Status fed = take(head_of_record(bytes[0], key_, expiry_)); !fed) return fed;
+    bytes.remove_prefix(++at_);
+  }
+  const uint64_t left = size_ - std::min(size_, at_ + kFooter);
+  at_ += bytes.size();
+  return take(bytes.substr(0, left));
 }
 
 Status dump_key(Connection& server, std::string_view key, std::string_view name, KeySink& sink) {

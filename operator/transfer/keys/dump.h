@@ -11,6 +11,28 @@ namespace guccho::transfer {
 // Of the selected database. The sink gets the key under `name`, or nothing if the key is absent.
 Status dump_key(Connection& server, std::string_view key, std::string_view name, KeySink& sink);
 
+// Gives a sink the value of a DUMP payload, which may come in pieces.
+class DumpInput {
+ public:
+  // A negative `expiry` means none. Errors begin with `source`. `record` gets the key as the record of an RDB.
+  DumpInput(std::string source, std::string_view key, int64_t expiry, uint64_t size, KeySink& sink,
+            std::function<Status(std::string_view)> record = nullptr)
+      : input_(std::move(source), sink), key_(key), expiry_(expiry), size_(size), record_(std::move(record)) {}
+
+  // Bytes beyond the payload's size are ignored.
+  Status feed(std::string_view bytes);
+
+ private:
+  Status take(std::string_view bytes);
+
+  RdbInput input_;
+  const std::string key_;
+  const int64_t expiry_;
+  const uint64_t size_;
+  const std::function<Status(std::string_view)> record_;
+  uint64_t at_ = 0;
+};
+
 // Turns a scan into the records of an RDB stream. The stream has no end mark.
 class ScanRecorder {
  public:

@@ -38,6 +38,7 @@ Status KeySink::select(uint64_t database) {
 }
 
 Status KeySink::aux(std::string_view name, std::string_view value) {
+  take_field(name, value);
   if (name == "repl-stream-db") stream_database_ = Database(static_cast<uint16_t>(number_in(value)));
   if (name == commands::kCatalogField) return take_indexes(value);
   if (name == commands::kWorkersField) source_workers_ = static_cast<uint16_t>(number_in(value));

@@ -47,6 +47,7 @@ class KeySink : public rdb::RecordSink {
   uint16_t source_workers() const { return source_workers_; }
 
  protected:
+  virtual void take_field(std::string_view /*name*/, std::string_view /*value*/) {}
   virtual Status take_indexes(std::string_view /*catalog*/) { return {}; }
   virtual Status take(Slot slot, rdb::Record&& record) = 0;
   virtual Status take_string(Slot slot, std::string_view key, std::string_view value, std::optional<UnixMillis> expiry);

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "node/base/glob.h"
-#include "node/base/types.h"
+#include "node/slots/slots.h"
 
 namespace guccho::transfer {
 

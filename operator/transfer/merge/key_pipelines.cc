@@ -63,13 +63,28 @@ Status KeyPipelines::take_replies(Lane& lane, Keys& keys, const Exchange& exchan
   return lasting ? passing : attempt.give_up_unless(lasting);
 }
 
+size_t KeyPipelines::lane_of(const Payload& payload) const {
+  const auto owns = [slot = key_slot(payload.key)](const Shard& shard) { return shard.slots.contains(slot); };
+  return static_cast<size_t>(std::ranges::find_if(shards_, owns) - shards_.begin());
+}
+
+Status KeyPipelines::ask_owner(const Payload& payload, const std::function<Status(Connection&)>& work) {
+  return repeat(run_, [&](Attempt& attempt) {
+    if (Status connected = lanes_.empty() ? connect(attempt) : Status(); !connected) return connected;
+    Connection& node = lanes_[lane_of(payload)].node;
+    Status status = status_of(node.call({"SELECT", std::to_string(payload.facts.db)}));
+    if (status) status = work(node);
+    if (status) return status;
+    const bool may_pass = node.is_broken() || is_passing_refusal(status.error());
+    lanes_.clear();
+    return may_pass ? status : attempt.give_up_unless(status);
+  });
+}
+
 Status KeyPipelines::try_keys(Keys& keys, const Exchange& exchange, Attempt& attempt) {
   if (Status connected = lanes_.empty() ? connect(attempt) : Status(); !connected) return connected;
   std::map<size_t, Keys> by_lane;
-  for (const Payload* key : std::exchange(keys, {})) {
-    const auto owns = [slot = key_slot(key->key)](const Shard& shard) { return shard.slots.contains(slot); };
-    by_lane[static_cast<size_t>(std::ranges::find_if(shards_, owns) - shards_.begin())].push_back(key);
-  }
+  for (const Payload* key : std::exchange(keys, {})) by_lane[lane_of(*key)].push_back(key);
   std::map<size_t, Status> sent;
   for (const auto& [lane, own] : by_lane) sent[lane] = send_requests(lanes_[lane], own, exchange);
   Status status;
@@ -91,7 +106,7 @@ Status KeyPipelines::send(const std::vector<Payload>& batch, const Exchange& exc
     if (Status sent = repeat(run_, [&](Attempt& attempt) { return try_keys(each.second, exchange, attempt); }); !sent)
       return sent;
   }
-  run_.progress.add(batch.size());
+  if (exchange.is_progress) run_.progress.add(batch.size());
   return {};
 }
 

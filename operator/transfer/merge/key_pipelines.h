@@ -14,6 +14,7 @@ class KeyPipelines {
     // Gets each key's reply once. That may be an error reply, but none that asks for another try.
     std::function<Status(const Payload&, const Result<std::string_view>&)> reply;
     bool writes = false;  // a reply then counts only after a wait for the replicas
+    bool is_progress = true;
   };
 
   KeyPipelines(Cluster& cluster, const Run& run) : cluster_(cluster), run_(run) {}
@@ -22,6 +23,8 @@ class KeyPipelines {
   Status connect(Attempt& attempt);
   const std::vector<Shard>& shards() const { return shards_; }
   Status send(const std::vector<Payload>& batch, const Exchange& exchange);
+  // Gives `work` the connection to the key's owner, in the key's database. It is called again after a failure.
+  Status ask_owner(const Payload& payload, const std::function<Status(Connection&)>& work);
 
  private:
   struct Lane {
@@ -33,6 +36,7 @@ class KeyPipelines {
   static Status send_requests(Lane& lane, const Keys& keys, const Exchange& exchange);
   // Leaves the keys in `keys` that need another try.
   static Status take_replies(Lane& lane, Keys& keys, const Exchange& exchange, Attempt& attempt);
+  size_t lane_of(const Payload& payload) const;
   Status try_keys(Keys& keys, const Exchange& exchange, Attempt& attempt);
 
   Cluster& cluster_;

@@ -3,8 +3,10 @@
 
 #include <fmt/format.h>
 
+#include "node/base/clock.h"
 #include "operator/transfer/keys/dump.h"
 #include "operator/transfer/merge/key_pipelines.h"
+#include "operator/transfer/merge/live_values.h"
 #include "operator/transfer/target/rights.h"
 #include "operator/transfer/target/room.h"
 
@@ -22,13 +24,13 @@ class Merger {
 
   Result<Merged> run() {
     run_.progress.begin("comparing", Progress::Unit::kKeys, payloads_.count());
-    Status status = repeat(run_, std::bind_front(&Merger::check_rights, this));
+    Status status = order_.only_compares ? Status() : repeat(run_, std::bind_front(&Merger::check_rights, this));
     if (status) status = find_existing();
     if (status) status = check_rooms();
     if (!status) return fail(status.error().text + ". No key was changed");
     result_.expired = payloads_.expired();
     result_.skipped = payloads_.skipped();
-    if (order_.is_dry_run) return result_;
+    if (order_.is_dry_run || order_.only_compares) return result_;
     run_.progress.begin("writing", Progress::Unit::kKeys, payloads_.count());
     if (status = write(); status) return result_;
     return fail(
@@ -62,26 +64,48 @@ class Merger {
     return status;
   }
 
+  // `live_bytes` is the memory of the key that the cluster has.
+  void count_key(const Payload& payload, LiveKey live, uint64_t live_bytes) {
+    constexpr uint64_t kTableBytesOfKey = 12;
+    const bool exists = live != LiveKey::kAbsent;
+    const bool stays = exists && (!order_.overwrites || live == LiveKey::kEqual);
+    if (order_.on_compared) order_.on_compared(payload, live);
+    is_kept_[payload.facts.number] = stays;
+    if (exists) ++(stays ? result_.kept : result_.overwritten);
+    if (stays) return;
+    ++result_.keys;
+    OfSlot& own = by_slot_[key_slot(payload.key).value];
+    own.added += payload.facts.memory + (exists ? 0 : kTableBytesOfKey);
+    own.freed += live_bytes;
+    own.longest_payload = std::max(own.longest_payload, payload.facts.bytes);
+  }
+
   Status find_existing() {
+    std::map<uint64_t, uint64_t> live_bytes;
     const auto request = [](const Payload& payload, const TakeBytes& out) {
       return out("*3\r\n" + bulk_of("MEMORY") + bulk_of("USAGE") + bulk_of(payload.key));
     };
-    const auto reply = [this](const Payload& payload, const Result<std::string_view>& usage) -> Status {
-      constexpr uint64_t kTableBytesOfKey = 12;
-      if (!usage) return error_of(usage);
-      const bool exists = usage->starts_with(':');
-      is_kept_[payload.facts.number] = exists && !order_.overwrites;
-      if (exists) ++(order_.overwrites ? result_.overwritten : result_.kept);
-      if (exists && !order_.overwrites) return {};
-      ++result_.keys;
-      OfSlot& own = by_slot_[key_slot(payload.key).value];
-      own.added += payload.facts.memory + (exists ? 0 : kTableBytesOfKey);
-      own.freed += exists ? static_cast<uint64_t>(resp::integer_of(*usage)) : 0;
-      own.longest_payload = std::max(own.longest_payload, payload.facts.bytes);
-      return {};
+    const auto reply = [&live_bytes](const Payload& payload, const Result<std::string_view>& usage) {
+      if (usage && usage->starts_with(':'))
+        live_bytes[payload.facts.number] = static_cast<uint64_t>(resp::integer_of(*usage));
+      return status_of(usage);
     };
-    return payloads_.for_each_batch(
-        [&](const std::vector<Payload>& batch) { return pipelines_.send(batch, {request, reply}); });
+    LiveValues values(payloads_, pipelines_);
+    return payloads_.for_each_batch([&](const std::vector<Payload>& batch) -> Status {
+      live_bytes.clear();
+      if (Status sent = pipelines_.send(batch, {request, reply}); !sent) return sent;
+      const auto equal = order_.on_compared ? values.find_equal(batch, live_bytes) : std::set<uint64_t>();
+      if (!equal) return error_of(equal);
+      for (const Payload& payload : batch) {
+        const auto live = live_bytes.find(payload.facts.number);
+        if (live == live_bytes.end()) {
+          count_key(payload, LiveKey::kAbsent, 0);
+        } else {
+          count_key(payload, equal->contains(live->first) ? LiveKey::kEqual : LiveKey::kDifferent, live->second);
+        }
+      }
+      return {};
+    });
   }
 
   Status check_rooms() const {
@@ -95,7 +119,7 @@ class Merger {
       });
       if (Status fits = check_room(room, need); !fits) return fits;
       Status fits = check_free_room(room, need, freed);
-      if (!fits && !room.evicts) return fits;
+      if (!fits && !(room.evicts && order_.may_evict)) return fits;
       if (!fits) run_.progress.say(fits.error().text + ". It will evict keys, as its maxmemory-policy says");
     }
     return {};
@@ -117,6 +141,10 @@ class Merger {
     result_.keys = 0;
     return payloads_.for_each_batch([&](std::vector<Payload> batch) {
       run_.progress.add(std::erase_if(batch, [&](const Payload& each) { return is_kept_[each.facts.number]; }));
+      // RESTORE with REPLACE and a past time would delete the cluster's key.
+      result_.expired += std::erase_if(batch, [now = wall_now()](const Payload& each) {
+        return each.facts.expiry != 0 && UnixMillis(Millis(each.facts.expiry)) <= now;
+      });
       return pipelines_.send(batch, {request, reply, true});
     });
   }

@@ -7,11 +7,18 @@
 
 namespace guccho::transfer {
 
+// What the cluster has under the name of a payload.
+enum class LiveKey : uint8_t { kAbsent, kEqual, kDifferent };
+
 struct MergeOrder {
   Selection selection;
   bool overwrites = false;
   bool is_dry_run = false;
   bool skips_modules = false;
+  bool may_evict = true;  // other keys of a cache
+  // If set, values are compared. This gets each key before the first write, and an equal key is not overwritten.
+  std::function<void(const Payload&, LiveKey)> on_compared = nullptr;
+  bool only_compares = false;  // neither the rights to write nor the room are checked
 };
 
 struct Merged {

@@ -28,6 +28,10 @@ class Payloads::Sink final : public KeySink, private rdb::ValueTap {
   rdb::ValueTap* tap() override { return this; }
 
  private:
+  void take_field(std::string_view name, std::string_view value) override {
+    if (into_.take_field_) into_.take_field_(name, value);
+  }
+
   void begin_value(const rdb::Record& head, uint8_t type, int version) override {
     if (!wants(head.key)) return;
     const int64_t expiry = head.expiry ? shifted_expiry(head.expiry->time_since_epoch().count(), into_.shift_) : 0;
@@ -60,7 +64,8 @@ class Payloads::Sink final : public KeySink, private rdb::ValueTap {
     fields_.reset();
     std::string footer;
     rdb::append_little_endian(footer, version_);
-    rdb::append_little_endian(footer, crc64(crc_, footer));
+    open_->facts.checksum = crc64(crc_, footer);
+    rdb::append_little_endian(footer, open_->facts.checksum);
     value_bytes(footer);
     if (open_->facts.memory != 0) into_.add(*open_);
     open_.reset();
@@ -114,6 +119,7 @@ void Payloads::flush(Buffered& to) {
 void Payloads::add(const Payload& payload) {
   std::erase_if(unmatched_.patterns, [&](const std::string& each) { return Selection::matches(each, payload.key); });
   std::erase(unmatched_.databases, payload.db().value);
+  if (is_unwanted_ && is_unwanted_(payload)) return;
   const bool has_expired = payload.facts.expiry != 0 && UnixMillis(Millis(payload.facts.expiry)) < now_;
   ++(has_expired ? expired_ : count_);
   if (has_expired) return;
@@ -121,10 +127,14 @@ void Payloads::add(const Payload& payload) {
   append(index_, payload.key);
 }
 
-Status Payloads::finish(std::string_view source) {
+Status Payloads::finish() {
   flush(index_);
   flush(values_);
-  if (!status_ || !unmatched_.is_given()) return status_;
+  return status_;
+}
+
+Status Payloads::finish(std::string_view source) {
+  if (!finish() || !unmatched_.is_given()) return status_;
   if (unmatched_.patterns.empty()) {
     return fail(fmt::format("{} has no {}key in database {}", source, selection_.patterns.empty() ? "" : "matching ",
                             unmatched_.databases.front()));

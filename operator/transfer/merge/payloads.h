@@ -17,6 +17,7 @@ struct Payload {
     uint64_t bytes = 0;
     uint64_t memory = 0;  // of the key in a node
     uint64_t key_bytes = 0;
+    uint64_t checksum = 0;  // its last eight bytes
   };
   Facts facts;
   std::string key;
@@ -31,10 +32,18 @@ class Payloads {
   const Selection& selection() const { return selection_; }
   // Before the first sink. The files must be those of a backup.
   void shift_expiries(Millis shift) { shift_ = shift; }
+  // Before the first sink. `take` gets the auxiliary fields of the files.
+  void pass_fields(std::function<void(std::string_view name, std::string_view value)> take) {
+    take_field_ = std::move(take);
+  }
+  // Before the first sink.
+  void leave_out(std::function<bool(const Payload&)> is_unwanted) { is_unwanted_ = std::move(is_unwanted); }
   // A sink that adds the selected keys of these slots. One sink at a time.
   std::unique_ptr<KeySink> sink(const SlotSet& slots);
   // After the last sink. Fails for a pattern or a database without a key in `source`.
   Status finish(std::string_view source);
+  // The same for a selection that need not match.
+  Status finish();
 
   uint64_t count() const { return count_; }
   uint64_t expired() const { return expired_; }
@@ -61,6 +70,8 @@ class Payloads {
   const UnixMillis now_;
   const bool skips_modules_;
   Millis shift_{0};
+  std::function<void(std::string_view, std::string_view)> take_field_;
+  std::function<bool(const Payload&)> is_unwanted_;
   SkippedModules skipped_;
   Status status_;  // the first error of the files
   Buffered index_;

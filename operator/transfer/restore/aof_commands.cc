@@ -36,22 +36,27 @@ class AofCommandTaker final : public dataset::LoadTarget {
 }  // namespace
 
 Result<uint64_t> read_aof_commands(const std::string& path, const Spool& bytes, uint64_t size, const Run& run,
-                                   const TakeCommand& take) {
+                                   const TakeCommand& take, bool checks_sums) {
   if (size == 0) return 0;
   const files::Readable file{Descriptor(::fcntl(bytes.descriptor(), F_DUPFD_CLOEXEC, 0)), size, path};
   AofCommandTaker taker(take);
-  const Result<persistence::Replayed> read = persistence::replay(file, 0, taker, [&](size_t count) {
+  const auto progress = [&](size_t count) {
     run.progress.add(count);
     return run.stop.stop_requested() ? fail(std::string(kStopped)) : Status();
-  });
+  };
+  using enum persistence::WrongChecksum;
+  const Result<persistence::Replayed> read =
+      persistence::replay(file, 0, taker, progress, checks_sums ? kStops : kIsPassed);
   if (!read) return fail(fmt::format("{}: {}", path, read.error().text));
+  if (checks_sums && !read->wrong_checksum.empty())
+    return fail(fmt::format("{}: {}. --wrong-checksum-ok takes an edited file", path, read->wrong_checksum));
   return read->whole_size;
 }
 
 Status AofCommands::add_file(const std::string& path, Spool&& bytes, bool is_last, const Run& run) {
   run.progress.expect_more(bytes.size());
   const Result<uint64_t> whole =
-      read_aof_commands(path, bytes, bytes.size(), run, std::bind_front(&AofCommands::check, this));
+      read_aof_commands(path, bytes, bytes.size(), run, std::bind_front(&AofCommands::check, this), checks_sums_);
   if (!whole) return error_of(whole);
   torn_bytes_ = bytes.size() - *whole;
   if (torn_bytes_ != 0 && !is_last) return fail(path + ": it ends inside a command, and other files follow it");

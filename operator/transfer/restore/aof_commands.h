@@ -13,11 +13,11 @@ namespace guccho::transfer {
 using TakeCommand = std::function<Status(Arguments)>;
 // Reads the first `size` bytes, and returns how many of them are whole commands and transactions.
 Result<uint64_t> read_aof_commands(const std::string& path, const Spool& bytes, uint64_t size, const Run& run,
-                                   const TakeCommand& take);
+                                   const TakeCommand& take, bool checks_sums = false);
 
 class AofCommands {
  public:
-  explicit AofCommands(bool skips_modules) : skips_modules_(skips_modules) {}
+  AofCommands(bool skips_modules, bool checks_sums) : skips_modules_(skips_modules), checks_sums_(checks_sums) {}
 
   // Checks the commands of the next file, and keeps them. Only the last file may end inside a command or a transaction.
   Status add_file(const std::string& path, Spool&& bytes, bool is_last, const Run& run);
@@ -42,6 +42,7 @@ class AofCommands {
   Status check(Arguments command);
 
   const bool skips_modules_;
+  const bool checks_sums_;
   std::deque<File> files_;
   uint64_t count_ = 0;
   uint64_t bytes_ = 0;

@@ -9,8 +9,11 @@ namespace guccho::transfer {
 
 class Contents final : public RestoreData {
  public:
-  Contents(Store& store, Origin origin, bool skips_modules)
-      : store_(store), origin_(std::move(origin)), skips_modules_(skips_modules), commands_(skips_modules) {}
+  Contents(Store& store, Origin origin, bool skips_modules, bool checks_sums)
+      : store_(store),
+        origin_(std::move(origin)),
+        skips_modules_(skips_modules),
+        commands_(skips_modules, checks_sums) {}
 
   std::string name() const override { return origin_.name(); }
   void describe(Restored& result) const override;

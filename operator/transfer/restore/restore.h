@@ -16,6 +16,7 @@ struct RestoreOrder {
   bool may_be_missing = false;  // a place without any file is no error
   bool is_dry_run = false;
   bool skips_modules = false;
+  bool checks_sums = true;                        // of an AOF
   std::optional<UnixMillis> time = std::nullopt;  // in the continuous archive
   AgeIdentity identity = {};
   bool shifts_ttl = false;

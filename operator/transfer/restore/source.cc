@@ -32,7 +32,8 @@ Result<ChosenState> choose_for(Store& store, const RestoreSource& source, const 
 }
 
 Status take_files(RestoreSource& source, Result<Origin> origin, Store& store, const RestoreOrder& order) {
-  if (origin) source.data = std::make_unique<Contents>(store, std::move(*origin), order.skips_modules);
+  if (origin)
+    source.data = std::make_unique<Contents>(store, std::move(*origin), order.skips_modules, order.checks_sums);
   return status_of(origin);
 }
 

@@ -217,7 +217,7 @@ tests:
           - exp_labels: {severity: warning, namespace: web, cluster: shop}
             exp_annotations:
               summary: 'web/shop: a node has set keys aside that no primary had'
-              description: See `kubectl -n web describe rdc shop`.
+              description: See `kubectl guccho recover -n web shop`.
   - interval: 1m
     input_series:
       - {series: 'redis_memory_used_bytes{namespace="web", cluster="shop", pod="shop-0-0"}', values: '95x20'}

@@ -53,8 +53,9 @@ class Readme(Case):
         until(lambda: type_lines(self, ["kubectl exec demo-0-0 -- guccho-cli -p 6380 get visits"]).strip().isdigit(), 30,
               "the application counts")
         self.assertIn("Ready: every slot is served", follow(self, "troubleshooting.md"))
-        # No container has crashed here, so there is no earlier log.
-        type_lines(self, [line.replace("logs --previous", "logs") for line in typed_lines((MANUAL / "alerts.md").read_text())])
+        # No container has crashed here, so there is no earlier log. test_recover.py has keys to recover.
+        type_lines(self, [line.replace("logs --previous", "logs") for line in typed_lines((MANUAL / "alerts.md").read_text())
+                          if "guccho recover" not in line])
         until(self.follows_the_scale_out, 30, "kstatus sees their scale-out")
         follow(self, "production.md")
         follow(self, "install.md")

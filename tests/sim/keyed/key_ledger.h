@@ -28,7 +28,8 @@ class KeyLedger {
   void note_arrived(const KeySet& keys, Lineage shard) { belonging_[shard] |= keys; }
   void note_left(const KeySet& keys, Lineage shard) { belonging_[shard] -= keys; }
   void note_set_aside(const KeySet& keys) { set_aside_ |= keys; }
-  // Release 0.3.0 sets nothing aside, and neither does its replica.
+  void note_destroyed(const KeySet& keys) { destroyed_ |= keys; }
+  // Release 0.3.0 sets nothing aside, and 0.4.0 nothing after an unknown comparison.
   void note_dropped_by_release(const KeySet& keys) { dropped_by_release_ |= keys; }
   // A key is destroyed when a fault takes the last copy of its shard. The remains of a move are no such copy.
   void note_fault(const Holdings& before, Holdings after) {

@@ -44,7 +44,7 @@ void KeyedNode::start(const NodeSettings& settings) {
     volume.last_move->reason = "the node was restarted";
   }
   take_first_steps(volume.data ? volume.data->copy.history() : cluster::TimelineHistory());
-  later(cluster_.up_to(kLongestLoad), [this] { finish_load(); });
+  later(cluster_.up_to(kLongestLoad) + extra_load_time, [this] { finish_load(); });
 }
 
 void KeyedNode::finish_load() {
@@ -65,13 +65,14 @@ void KeyedNode::finish_load() {
   is_loaded_ = true;
   const cluster::DatasetLoaded loaded{outcome, data_.end(), data_.keys().slots(), !is_current, history()};
   report();
-  settle_foreign_keys();
+  if (is_released()) settle_foreign_keys_as_released();
   post(loaded);
   later(cluster_.up_to(kUpkeepPeriod), [this] { tick(); });
   cluster_.note_step(*this, "a load ends");
 }
 
-void KeyedNode::settle_foreign_keys() {
+// The runtime of a release decides this without its core.
+void KeyedNode::settle_foreign_keys_as_released() {
   const SlotSet lost = std::exchange(lost_while_loading_, {});
   if (!view()->self().is_primary()) return;
   const KeySet foreign = data_.keys().where([this](const Key& key) {
@@ -84,8 +85,8 @@ void KeyedNode::settle_foreign_keys() {
         owner == volume.last_move_source || (volume.last_move && owner == volume.last_move->target);
     return was_partner && !taken_without_move_.contains(key.slot) && files.mode() >= Persistence::kEverySecond;
   });
-  drop_keys({moved.slots(), false});
-  if (keeps_histories()) drop_keys({foreign.in(lost).slots(), true});
+  drop_keys({moved.slots(), discard::Proof::kEndedMove});
+  if (keeps_histories()) drop_keys({foreign.in(lost).slots()});
 }
 
 void KeyedNode::cut_power() {
@@ -183,10 +184,10 @@ void KeyedNode::promote() {
 
 void KeyedNode::drop_keys(const cluster::DropKeysInSlots& order) {
   if (!is_loaded_) lost_while_loading_ |= order.slots;
-  if (!is_loaded_ && order.may_be_last_copy && keeps_histories()) taken_without_move_ |= order.slots;
+  if (!is_loaded_ && order.proof == discard::Proof::kNone) taken_without_move_ |= order.slots;
   const KeySet keys = data_.keys().in(order.slots);
   if (keys.empty()) return;
-  if (order.may_be_last_copy) set_aside(keys, false);
+  if (!discard::pass({.proof = order.proof}, [&] { return set_aside(keys, false); })) return;
   if (!keeps_histories()) cluster_.ledger.note_dropped_by_release(keys);
   append({.removed = keys});
 }
@@ -271,21 +272,37 @@ std::vector<KeyedNode*> KeyedNode::synced_replicas() const {
   return replicas;
 }
 
-void KeyedNode::replace_data(const DataCopy& payload) {
-  if (!keeps_histories() || payload.history().root == cluster::TimelineName()) {
-    cluster_.ledger.note_dropped_by_release(data_.keys() - payload.keys());
+std::optional<discard::Permit> KeyedNode::prepare_full_sync(const timelines::Remainder& remainder) {
+  using Kind = timelines::Remainder::Kind;
+  if (is_released() && remainder.kind == Kind::kPossibleTail) {
+    cluster_.ledger.note_dropped_by_release(data_.keys());
+    return discard::pass_by_order();
   }
+  const bool has_tail = remainder.kind == Kind::kTail && data_.has_log_from(remainder.fork);
+  const KeySet keys = has_tail ? data_.keys() - data_.ending_at(remainder.fork).keys() : data_.keys();
+  discard::Request request = discard::Request::of_full_sync(remainder);
+  request.has_keys = !keys.empty();
+  const auto permit =
+      discard::pass(request, [&] { return set_aside(keys, has_tail || remainder.kind == Kind::kPossibleTail); });
+  // The lack of room is a fault, and has destroyed these keys.
+  if (lacks_room_to_set_aside && request.is_tail) cluster_.ledger.note_destroyed(keys);
+  return permit.value_or(std::nullopt);
+}
+
+void KeyedNode::replace_data(const DataCopy& payload, const discard::Permit& /*permit*/) {
   volume.kept_boot = 0;
   files.detach();
   data_ = payload;
   reported_end_.reset();
 }
 
-void KeyedNode::set_aside(const KeySet& keys, bool is_tail) {
-  if (keys.empty()) return;
+Result<bool> KeyedNode::set_aside(const KeySet& keys, bool is_tail) {
+  if (on_set_aside) std::exchange(on_set_aside, nullptr)();
+  if (lacks_room_to_set_aside) return fail("No space left on device");
   cluster_.trace_event("set aside", index(), -1, keys.size(), is_tail ? 1 : 0);
   volume.set_aside.push_back({is_tail, keys.size(), cluster_.now()});
   cluster_.ledger.note_set_aside(keys);
+  return true;
 }
 
 // --- reports to the core ---

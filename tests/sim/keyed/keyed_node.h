@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "node/cluster/move_protocol.h"
+#include "node/discard/door.h"
 #include "tests/sim/core_process.h"
 #include "tests/sim/keyed/data_files.h"
 #include "tests/sim/keyed/replica_link.h"
@@ -66,14 +67,20 @@ class KeyedNode final : public CoreProcess {
   // --- for the link to its primary ---
   void apply(const DataCopy::Record& record);
   void continue_as(cluster::TimelineHistory history) { data_.set_history(std::move(history)); }
-  void replace_data(const DataCopy& payload);
-  void set_aside(const KeySet& keys, bool is_tail);
+  // Returns nullopt if the data must stay.
+  std::optional<discard::Permit> prepare_full_sync(const timelines::Remainder& remainder);
+  void replace_data(const DataCopy& payload, const discard::Permit& permit);
   void report();
 
   Volume volume;  // its field `state` is current only in snapshot_of_volume()
   DataFiles files{data_, volume.data};
   ReplicaLink link;
   ReplyGate gate;
+
+  // Faults, which outlast a process.
+  Millis extra_load_time{0};
+  bool lacks_room_to_set_aside = false;
+  std::function<void()> on_set_aside;  // before the file is whole
 
  private:
   void report_fitness();
@@ -83,7 +90,9 @@ class KeyedNode final : public CoreProcess {
   cluster::DatasetStatus dataset_status() const override { return {data_.keys().slots()}; }
 
   void finish_load();
-  void settle_foreign_keys();
+  bool is_released() const { return settings_.make_core != make_current_core; }
+  void settle_foreign_keys_as_released();
+  Result<bool> set_aside(const KeySet& keys, bool is_tail);
   void follow(const NodeId& primary);
   void promote();
   void drop_keys(const cluster::DropKeysInSlots& order);

@@ -124,24 +124,23 @@ void ReplicaLink::begin_transfer(KeyedNode& primary) {
   if (!primary.keeps_histories() || !self_.keeps_histories()) {
     payload.set_history(timelines::TimelineHistory::with_unknown_root(peer_timeline_, payload.end()));
   }
-  using Kind = timelines::Remainder::Kind;
-  const timelines::Remainder rest = timelines::remainder_of(self_.history(), payload.history(), view.released_root);
-  if (rest.kind != Kind::kNothing) {
-    const bool has_tail = rest.kind == Kind::kTail && self_.data().has_log_from(rest.fork);
-    const KeySet& all = self_.data().keys();
-    self_.set_aside(has_tail ? all - self_.data().ending_at(rest.fork).keys() : all, has_tail);
+  const std::optional<discard::Permit> permit =
+      self_.prepare_full_sync(timelines::remainder_of(self_.history(), payload.history(), view.released_root));
+  if (!permit) {
+    sync_error_ = "CopyNotSetAside: No space left on device";
+    return;
   }
   state_ = State::kTransfer;
-  later(kLongestTransfer, [this, payload = std::move(payload)] { finish_transfer(payload); });
+  later(kLongestTransfer, [this, payload = std::move(payload), permit = *permit] { finish_transfer(payload, permit); });
   self_.report();
   cluster_.note_step(self_, "a full sync begins");
 }
 
-void ReplicaLink::finish_transfer(const DataCopy& payload) {
+void ReplicaLink::finish_transfer(const DataCopy& payload, const discard::Permit& permit) {
   if (!cluster_.reaches(self_, *peer_) || !is_intact()) return disconnect();
   boot_ = cluster_.rng.next() | 1U;
   state_ = State::kLoading;
-  self_.replace_data(payload);
+  self_.replace_data(payload, permit);
   later(kLongestSyncLoad, [this] { finish_load(); });
   self_.report();
   self_.post(cluster::DataDropped{});

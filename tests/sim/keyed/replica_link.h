@@ -7,6 +7,7 @@
 #include <string>
 
 #include "node/cluster/events.h"
+#include "node/discard/door.h"
 #include "tests/sim/keyed/data_copy.h"
 
 namespace guccho::sim {
@@ -43,7 +44,7 @@ class ReplicaLink {
   void connect();
   void continue_stream(KeyedNode& primary);
   void begin_transfer(KeyedNode& primary);
-  void finish_transfer(const DataCopy& payload);
+  void finish_transfer(const DataCopy& payload, const discard::Permit& permit);
   void finish_load();
   void go_online();
   void disconnect();

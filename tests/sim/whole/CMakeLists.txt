@@ -32,7 +32,7 @@ endforeach()
 target_compile_definitions(guccho_older_core PRIVATE GUCCHO_OLDER_RELEASE)
 
 guccho_executable(whole_sim COLD
-  SOURCES changes.cc key_checker.cc main.cc mishaps.cc operated_cluster.cc run.cc
+  SOURCES changes.cc key_checker.cc main.cc mishaps.cc mistakes.cc operated_cluster.cc run.cc
   DEPS guccho_fake_world guccho_operator_engine guccho_last_core guccho_older_core Threads::Threads)
 set_target_properties(whole_sim PROPERTIES EXCLUDE_FROM_ALL ON)
 

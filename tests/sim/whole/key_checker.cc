@@ -65,7 +65,7 @@ void KeyChecker::check_copies() {
 void KeyChecker::check_settled(bool had_released_nodes) {
   const sim::KeyLedger& ledger = nodes_.ledger;
   const sim::KeySet lost = ledger.written() - nodes_.served_keys();
-  const sim::KeySet acknowledged = lost & ledger.acknowledged();
+  const sim::KeySet acknowledged = (lost & ledger.acknowledged()) - lost.in(taken_);
   if (faults_ == 0) {
     expect_none("acknowledged_write_served", acknowledged, "are lost without a fault");
     check_copies();
@@ -78,7 +78,8 @@ void KeyChecker::check_settled(bool had_released_nodes) {
       faults_ > 1 ? ledger.destroyed() | rolled_back_ | ledger.left_to_files() : ledger.destroyed();
   // A twin that takes the place of a failed original is a rolled-back volume too.
   if (!has_twin_ || faults_ == 0) {
-    expect_none("acknowledged_write_served", (lost & ledger.replicated()) - unpromised, "are lost in spite of a copy");
+    expect_none("acknowledged_write_served", (acknowledged & ledger.replicated()) - unpromised,
+                "are lost in spite of a copy");
   }
   expect_none("key_kept", lost - ledger.destroyed() - ledger.set_aside() - ledger.dropped_by_release(),
               "are in no copy");

@@ -20,6 +20,8 @@ class KeyChecker {
   void note_fault();
   // A volume returns from a snapshot that lacks these keys.
   void note_rollback(const sim::KeySet& keys) { rolled_back_ |= keys; }
+  // A person gives these slots to another node without their keys.
+  void note_taken(const SlotSet& slots) { taken_ |= slots; }
   // A second process runs from a copy of a volume.
   void note_twin() { has_twin_ = true; }
   int faults() const { return faults_; }
@@ -37,6 +39,7 @@ class KeyChecker {
   int faults_ = 0;
   bool has_twin_ = false;
   sim::KeySet rolled_back_;
+  SlotSet taken_;
   std::vector<std::pair<uint32_t, uint32_t>> near_faults_;  // ranges of key numbers
 };
 

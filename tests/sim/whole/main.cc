@@ -116,8 +116,9 @@ void add_sweep(const Command& command, RunOrder order, std::vector<RunOrder>& or
     uint64_t turn = order.seed + static_cast<uint64_t>(order.step);
     for (const Mishaps::Kind& fault : Mishaps::all_kinds()) {
       order.fault = &fault;
-      const bool is_wanted =
-          asked.fault != nullptr ? asked.fault == &fault : is_promised(setup_of_sweep(order), *order.change, fault);
+      const bool is_wanted = asked.fault != nullptr
+                                 ? asked.fault == &fault
+                                 : !fault.is_mistake && is_promised(setup_of_sweep(order), *order.change, fault);
       if (is_wanted && (asked.step == 0 || asked.step == order.step) && turn++ % command.share == 0)
         orders.push_back(order);
     }

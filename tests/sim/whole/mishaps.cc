@@ -35,6 +35,11 @@ std::span<const Mishaps::Kind> Mishaps::all_kinds() {
       {.name = "taken-back", .strike = &Mishaps::take_change_back, .is_harmless = true},
       {.name = "quota", .strike = &Mishaps::limit_quota, .is_harmless = true, .is_only_by_name = true},
       {.name = "never-starts", .strike = &Mishaps::misspell_image, .is_harmless = true, .is_only_by_name = true},
+      {.name = "taken-slots", .strike = &Mishaps::take_slots, .is_mistake = true},
+      {.name = "moved-back", .strike = &Mishaps::take_slots_and_move_back, .is_mistake = true},
+      {.name = "kill-in-load", .strike = &Mishaps::take_slots_and_kill_in_load, .is_mistake = true},
+      {.name = "kill-in-set-aside", .strike = &Mishaps::take_slots_and_kill_in_set_aside, .is_mistake = true},
+      {.name = "behind-move", .strike = &Mishaps::return_volume_behind_move, .needs_files = true, .is_mistake = true},
   };
   return kKinds;
 }

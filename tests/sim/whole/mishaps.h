@@ -20,10 +20,12 @@ class Mishaps {
     bool needs_files = false;      // it is about volumes with data
     bool needs_histories = false;  // release 0.3.0 loses keys by it
     bool is_only_by_name = false;  // it takes long, so no run chooses it by itself
+    bool is_mistake = false;       // of a person (mistakes.cc). Releases lose keys by it, and sweeps leave it out
   };
   static std::span<const Kind> all_kinds();
   // Random runs draw from these, so that a new kind does not change what a seed plays.
   static std::span<const Kind> drawn_kinds() { return all_kinds().first(12); }
+  static std::span<const Kind> mistakes() { return all_kinds().last(5); }
 
   Mishaps(OperatedCluster& cluster, KeyChecker& checker)
       : cluster_(cluster), checker_(checker), nodes_(cluster.nodes()) {}
@@ -50,7 +52,17 @@ class Mishaps {
   void take_change_back(InstanceId victim);
   void limit_quota(InstanceId victim);
   void misspell_image(InstanceId victim);
+  void take_slots(InstanceId victim);
+  void take_slots_and_move_back(InstanceId victim);
+  void take_slots_and_kill_in_load(InstanceId victim);
+  void take_slots_and_kill_in_set_aside(InstanceId victim);
+  void return_volume_behind_move(InstanceId victim);
 
+  SimNode* primary_of(InstanceId place) const;
+  SimNode* other_primary(InstanceId place);
+  SlotSet some_slots_of(const SimNode& owner);
+  void give_without_keys(const SlotSet& slots, SimNode& taker);
+  void move(SimNode& source, SimNode& target, const SlotSet& slots);
   std::vector<InstanceId> places() const;
   void keep_down(InstanceId place, Millis time);
   void end_after(Micros time, std::function<void()> action);

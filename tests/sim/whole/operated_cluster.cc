@@ -44,6 +44,27 @@ void OperatedCluster::reconcile() {
   for (const Condition& condition : world.resource().status.conditions) {
     if (condition.status == ConditionStatus::kTrue) shown_.insert(condition.type);
   }
+  review_set_aside();
+}
+
+// A person recovers the keys for which a scale-in waits, and discards their files. The operator must not remove a node
+// whose file it had time to see.
+void OperatedCluster::review_set_aside() {
+  constexpr Millis kTimeToNotice{3000};
+  const bool waits = plan_ && std::ranges::count(plan_->holds, "KeysSetAside", &Hold::name) != 0;
+  for (SimNode* node : world.nodes().all()) {
+    const auto is_noticed = [&](const sim::SetAsideData& file) {
+      return !file.is_tail && nodes().now() - file.at > kTimeToNotice;
+    };
+    if (waits) std::erase_if(node->process.volume.set_aside, is_noticed);
+    const auto removes_node = [&](const Step& step) {
+      const auto* shard = std::get_if<RemoveShard>(&step);
+      return shard != nullptr && shard->shard == node->place.shard;
+    };
+    if (plan_ && std::ranges::any_of(plan_->steps, removes_node) &&
+        std::ranges::any_of(node->process.volume.set_aside, is_noticed))
+      nodes().broken("key_kept", fmt::format("{} is removed with keys that it has set aside", node->place.str()));
+  }
 }
 
 void OperatedCluster::step() {

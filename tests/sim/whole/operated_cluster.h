@@ -41,6 +41,7 @@ class OperatedCluster {
  private:
   void step();
   void reconcile();
+  void review_set_aside();
 
   WorldClock clock_{world};
   std::unique_ptr<Reconciler> reconciler_;

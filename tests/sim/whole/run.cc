@@ -16,6 +16,7 @@ using sim::Persistence;
 constexpr Millis kTimeToSettle = 60s;
 constexpr Millis kWritePeriod = 50ms;
 constexpr uint64_t kSeedsPerIdleRun = 10;
+constexpr uint64_t kSeedsPerRunWithMistakes = 3;
 constexpr size_t kFirstKeys = 40;  // of each primary
 // The shard that a scale-in removes has the longest log, so a choice by offsets would be wrong.
 constexpr int kOverwrites = 4;
@@ -73,12 +74,12 @@ class Run {
   }
 
  private:
-  // Files that lag may lack the deletion of moved keys. Their shard then stays, since it may have the only copy.
+  // The files of a release may lag behind the deletion of moved keys. Their shard then stays.
   bool keeps_moved_keys() const {
     const bool may_lag =
         setup_.persistence == Persistence::kEverySecond || setup_.persistence == Persistence::kSnapshot;
     const std::optional<Plan>& plan = cluster_.last_plan();
-    return may_lag && plan && cluster_.has_shown("DataLost") &&
+    return setup_.is_released && may_lag && plan && cluster_.has_shown("DataLost") &&
            std::ranges::count(plan->holds, "HoldsKeys", &Hold::name) != 0;
   }
 
@@ -143,16 +144,22 @@ class Run {
   void play_at_random() {
     const Change* change = nullptr;
     bool needs_histories = false;  // an earlier fault does
+    const bool has_mistakes =
+        order_.seed % kSeedsPerRunWithMistakes == 0 && !setup_.is_released && !setup_.uses_older_release;
+    const auto draw_fault = [&]() -> const Mishaps::Kind& {
+      return any_of(has_mistakes && nodes_.rng.below(3) != 0 ? Mishaps::mistakes() : Mishaps::drawn_kinds(),
+                    nodes_.rng);
+    };
     for (uint64_t events = 2 + nodes_.rng.below(5); events > 0 && nodes_.ok(); --events) {
       if (change == nullptr || nodes_.rng.below(4) == 0) {
         do {
           change = &any_of(all_changes(), nodes_.rng);
-        } while (change->leaves_one_node || (change->mixes_releases && setup_.uses_older_release && needs_histories));
+        } while (change->leaves_one_node ||
+                 (change->mixes_releases && (has_mistakes || (setup_.uses_older_release && needs_histories))));
         if (nodes_.rng.below(2) == 0) mishaps_.take_snapshots();
         apply(*change);
         setup_.is_released |= change->mixes_releases;
-      } else if (const Mishaps::Kind& fault = any_of(Mishaps::drawn_kinds(), nodes_.rng);
-                 is_promised(setup_, *change, fault)) {
+      } else if (const Mishaps::Kind& fault = draw_fault(); is_promised(setup_, *change, fault)) {
         needs_histories |= fault.needs_histories;
         nodes_.after(nodes_.up_to(100ms), [this, &fault] { mishaps_.strike(fault, any_place()); });
       }
@@ -161,7 +168,9 @@ class Run {
   }
 
   void finish() {
-    if (!cluster_.run_for(mishaps_.time_left()) || !demand_settled("settles")) return;
+    while (mishaps_.time_left() > 0ms && cluster_.run_for(mishaps_.time_left())) {
+    }
+    if (!nodes_.ok() || !demand_settled("settles")) return;
     nodes_.write_every(0ms);
     const auto is_up = [](const SimNode* node) { return node->answers() && node->process.view()->cluster_ok; };
     for (int i = 0; i < 100 && !std::ranges::all_of(cluster_.world.nodes().all(), is_up); ++i) cluster_.run_for(100ms);

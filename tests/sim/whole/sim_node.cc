@@ -160,6 +160,12 @@ Answer SimNode::forget(const NodeId& forgotten, const ProofOfDeath* proof) {
   return answer;
 }
 
+void SimNode::begin_move(sim::KeyedNode& target, sim::KeyMover::Order order, sim::KeyMover::OnAnswer on_answer) {
+  if (mover_ != nullptr && mover_->runs()) return;
+  mover_ = std::make_shared<sim::KeyMover>(cluster_, process, target, std::move(order), std::move(on_answer));
+  mover_->start();
+}
+
 Answer SimNode::migrate(const MigrationOrder& order) {
   const SlotSet asked = SlotSet::of(order.slots);
   if (Answer checked = carry_out(admin::decide_move(*process.view(), asked, order.target)); !checked.ok())
@@ -178,10 +184,8 @@ Answer SimNode::migrate(const MigrationOrder& order) {
   if (target == nullptr || !target->is_loaded() || !process.is_loaded())
     return Answer::refused("the target cannot be reached");
   const auto reply = std::make_shared<std::optional<Status>>();
-  mover_ = std::make_shared<sim::KeyMover>(cluster_, process, *target,
-                                           sim::KeyMover::Order{order.id, own, asked.size(), order.bytes_per_second},
-                                           [reply](const Status& status) { *reply = status; });
-  mover_->start();
+  begin_move(*target, {order.id, own, asked.size(), order.bytes_per_second},
+             [reply](const Status& status) { *reply = status; });
   if (!wait_until([&] { return reply->has_value(); })) return timed_out();
   return **reply ? Answer::accepted() : Answer::refused((*reply)->error().text);
 }

@@ -33,6 +33,8 @@ class SimNode {
   Answer replicate(const NodeId& primary);
   Answer failover(FailoverMode mode, const ProofOfDeath* proof);
   Answer forget(const NodeId& forgotten, const ProofOfDeath* proof);
+  // Does nothing while another move from this node runs.
+  void begin_move(sim::KeyedNode& target, sim::KeyMover::Order order, sim::KeyMover::OnAnswer on_answer);
   Answer migrate(const MigrationOrder& order);
   Answer cancel_migration(const std::string& id);
   Answer set_config(const std::map<std::string, std::string>& values);

@@ -81,8 +81,8 @@ std::vector<std::pair<std::string, std::string>> FakeHost::config_get(std::span<
 }
 
 Host FakeHost::parts() {
-  return {*this, *this, *this, *this,         *this,   *this, *this,  *this, *this,
-          *this, *this, logs,  *script_cache, catalog, busy,  intake, indexes};
+  return {*this, *this, *this, *this, *this,         *this,   *this, *this,  *this,
+          *this, *this, *this, logs,  *script_cache, catalog, busy,  intake, indexes};
 }
 
 FakeHost::FakeHost() : known_users(std::make_shared<const acl::Users>(acl_rules({}))) {}

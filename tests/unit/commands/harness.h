@@ -83,6 +83,7 @@ struct FakeHost : ClusterHost,
                   MessagesHost,
                   ReplicationHost,
                   FilesHost,
+                  SetAsideHost,
                   ShutdownHost,
                   UsersHost,
                   SystemHost {
@@ -123,6 +124,9 @@ struct FakeHost : ClusterHost,
   std::vector<std::pair<std::string, std::string>> config_get(std::span<const std::string_view> patterns) override;
   void reset_statistics() override { calls.push_back("reset statistics"); }
   bool cancel_save() override { return false; }
+  void list_set_aside(Deferred) override {}
+  void read_set_aside(std::string, uint64_t, Deferred) override {}
+  void discard_set_aside(std::string, Deferred) override {}
   std::map<std::string, LatencyEvent, std::less<>> latency_events() const override { return latency.events(); }
   size_t reset_latency_events(std::span<const std::string_view> names) override { return latency.reset(names); }
   CommandLatency command_latency(const CommandSpec& spec) const override {

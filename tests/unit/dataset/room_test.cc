@@ -54,7 +54,7 @@ class OneWorker final : public Host, public Worker {
   bool stopping() const override { return false; }
   void run_exclusively(const std::function<void()>& work) override { work(); }
   void request_cut(std::function<void()>) override {}
-  void clear_data() override { keyspaces()[0]->flush_all(); }
+  void clear_data(const discard::Permit& /*permit*/) override { keyspaces()[0]->flush_all(); }
   Status load_library(std::string_view) override { return {}; }
 
  private:
@@ -99,14 +99,14 @@ class UnderALimit : public testing::Test {
 TEST_F(UnderALimit, ALoadEndsBeforeTheLimit) {
   write_file(100);
   leave_room(16 * kMegabyte);
-  expect_no_room(replace_data(node, wakeup, file.get(), [] {}));
+  expect_no_room(replace_data(node, discard::pass_by_order(), wakeup, file.get(), [] {}));
   EXPECT_LE(node.key_count(), 17U);
 }
 
 TEST_F(UnderALimit, SoDoesALoadInOneSection) {
   write_file(100);
   leave_room(16 * kMegabyte);
-  expect_no_room(replace_data_at_once(node, file.get()));
+  expect_no_room(replace_data_at_once(node, discard::pass_by_order(), file.get()));
   EXPECT_LE(node.key_count(), 17U);
 }
 
@@ -121,13 +121,13 @@ TEST_F(UnderALimit, TheCheckRefusesDataThatIsSureNotToFit) {
 
 TEST_F(UnderALimit, OldDataIsFreedBeforeNewDataComes) {
   write_file(20);
-  ASSERT_TRUE(replace_data(node, wakeup, file.get(), [] {}));
+  ASSERT_TRUE(replace_data(node, discard::pass_by_order(), wakeup, file.get(), [] {}));
   const size_t used = node.keyspaces()[0]->used_bytes();
   size_t most = 0;
-  ASSERT_TRUE(
-      replace_data(node, wakeup, file.get(), [&] { most = std::max(most, node.keyspaces()[0]->used_bytes()); }));
+  ASSERT_TRUE(replace_data(node, discard::pass_by_order(), wakeup, file.get(),
+                           [&] { most = std::max(most, node.keyspaces()[0]->used_bytes()); }));
   EXPECT_LE(most, used);
-  ASSERT_TRUE(replace_data_at_once(node, file.get()));
+  ASSERT_TRUE(replace_data_at_once(node, discard::pass_by_order(), file.get()));
   EXPECT_LE(node.keyspaces()[0]->used_bytes(), used);
 }
 

@@ -193,6 +193,7 @@ status:
       endNoticed: 2024-05-01T10:10:00.000Z
       keys: 12
       lastWrite: a1:3:900:900:b2@100
+      copySetAside: true
       lastLoss: 2024-05-01T10:10:30.123Z
       maxmemoryLowered: true
       silent: true

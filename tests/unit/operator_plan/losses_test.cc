@@ -129,6 +129,24 @@ TEST(Losses, ASuccessorWithAnotherRootHasLostTheShardsData) {
   EXPECT_TRUE(is_lost("c:2:0:14:c@0"));
 }
 
+TEST(Losses, APromotedReplicaLacksWritesThatItHadBeforeItsRestart) {
+  const auto is_lost = [](const char* as_primary) {
+    Scene s(3, 1);
+    s.desired.spec.persistence.mode = PersistenceMode::kLog;
+    s.formed();
+    s.node({0, 1}).history = timelines::parse_history("a:1:900:950:a@0");
+    s.remember();
+    s.node({0, 1}).in_sync = false;
+    s.node({0, 1}).history = timelines::parse_history("a:1:300:300:a@0");
+    s.remember();
+    s.fail_over({0, 1});
+    s.node({0, 1}).history = timelines::parse_history(as_primary);
+    return condition(s.run(), "DataLost").status == ConditionStatus::kTrue;
+  };
+  EXPECT_TRUE(is_lost("a:2:300:350:a@0,b@300"));
+  EXPECT_FALSE(is_lost("a:2:900:950:a@0,b@950"));
+}
+
 TEST(Losses, RestartsWithoutAWriteBetweenThemLoseNothing) {
   Scene s(1, 0);
   s.formed();

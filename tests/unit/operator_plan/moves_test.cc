@@ -366,6 +366,7 @@ TEST(ScaleIn, NoShardIsRemovedOnAGuess) {
       {"NodeSilent", [](Scene& s) { s.silence({3, 0}); }},
       {"NodeSilent", [](Scene& s) { s.silence({0, 1}); }},
       {"HoldsKeys", [](Scene& s) { s.node({3, 0}).keys = 1; }},
+      {"KeysSetAside", [](Scene& s) { s.node({3, 1}).set_aside = {{.path = "slots-1.rdb"}}; }},
       {"NoSyncedReplica",
        [](Scene& s) {
          s.node({3, 1}).primary = s.id({0, 0});

@@ -84,6 +84,14 @@ TEST(ScaleIn, WhatBlocksIt) {
          s.remove_place({0, 3});
          s.node({0, 1}).primary = s.id({0, 2});
        }},
+      {"KeysSetAside", [](Scene& s) { s.node({0, 2}).set_aside = {{.path = "copy-1.rdb"}}; }},
+      {"KeysSetAside",
+       [](Scene& s) {
+         s.node({0, 2}).set_aside = {{.path = "copy-1.rdb"}};
+         s.remember();
+         s.silence({0, 2});
+         s.instance({0, 2}).life = Gone{Evidence::kProcessReaped};
+       }},
       {"HoldsKeys",
        [](Scene& s) {
          s.node({0, 2}).role = Role::kPrimary;
@@ -103,6 +111,12 @@ TEST(ScaleIn, WhatBlocksIt) {
     EXPECT_EQ(condition(plan, "ScaleInBlocked").reason, c.reason);
     EXPECT_NE(plan.status.phase, Phase::kReady);
   }
+}
+
+TEST(ScaleIn, DoesNotWaitForATail) {
+  Scene s = shrinking();
+  s.node({0, 2}).set_aside = {{.path = "tail-1.rdb", .is_tail = true}};
+  EXPECT_THAT(s.run().steps, testing::Not(IsEmpty()));
 }
 
 TEST(ScaleIn, NothingInAnIncompleteWorld) {

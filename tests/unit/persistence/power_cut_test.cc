@@ -44,7 +44,7 @@ std::string write_of(char letter) {
 Result<Restored> load(const config::Config& config, Text& into) {
   const Result<Sources> sources = choose_sources(config);
   if (!sources) return fail(sources.error().text);
-  return restore(*sources, true, into, [](size_t) { return Status(); });
+  return restore(*sources, {.torn_end = true}, into, [](size_t) { return Status(); });
 }
 
 config::Config in_new_directory() {

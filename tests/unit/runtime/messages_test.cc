@@ -74,7 +74,7 @@ TEST_F(TrackerTest, APrefixHoldsAtAllWorkersUntilItsClientLeaves) {
 
 TEST_F(TrackerTest, AFlushInvalidatesAllKeys) {
   const Client reader = tracking("");
-  node.workers.flush_all();
+  node.workers.flush_all(discard::pass_by_order());
   settle();
   EXPECT_EQ(reader.read(), ">2|$10|invalidate|_|");
 }

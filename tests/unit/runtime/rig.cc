@@ -58,12 +58,25 @@ std::string Client::read_bytes() const {
 }
 
 Rig::Rig()
-    : node(two_workers(), *this), commands_{rest_,        rest_,          rest_,
-                                            node.workers, rest_,          node.channels,
-                                            rest_,        rest_,          rest_,
-                                            rest_,        rest_,          node.command_logs,
-                                            node.scripts, node.functions, node.busy_scripts,
-                                            node.intake,  node.search} {
+    : node(two_workers(), *this),
+      commands_{rest_,
+                rest_,
+                rest_,
+                node.workers,
+                rest_,
+                node.channels,
+                rest_,
+                rest_,
+                rest_,
+                rest_,
+                rest_,
+                rest_,
+                node.command_logs,
+                node.scripts,
+                node.functions,
+                node.busy_scripts,
+                node.intake,
+                node.search} {
   node.workers.create([](Worker& each) { return std::make_unique<Router>(each); });
   node.set_loading(false);
   slots_.owner.fill(0);

@@ -60,8 +60,10 @@ TEST(Remainder, IsWhatThePrimaryLacks) {
   EXPECT_EQ(remainder_of(history("a:1:120:128:a@0"), primary, {}), (Remainder{Kind::kTail, ReplOffset(100)}));
   EXPECT_EQ(remainder_of(history("a:1:120:128:a@0"), primary, TimelineName(0xa)).kind, Kind::kTail);
   EXPECT_EQ(remainder_of(history("c:1:50:50:c@0"), primary, {}).kind, Kind::kWholeCopy);
-  EXPECT_EQ(remainder_of(history("c:1:50:50:c@0"), primary, TimelineName(0xc)), Remainder());
-  EXPECT_EQ(remainder_of(history("0:0:50:50:c@0"), primary, {}), Remainder()) << "unknown never blocks a sync";
+  EXPECT_EQ(remainder_of(history("c:1:50:50:c@0"), primary, TimelineName(0xc)).kind, Kind::kReleased);
+  EXPECT_EQ(remainder_of(history("0:0:50:50:c@0"), primary, {}).kind, Kind::kPossibleTail) << "a copy of Redis";
+  EXPECT_EQ(remainder_of(TimelineHistory(), primary, {}).kind, Kind::kPossibleTail);
+  EXPECT_EQ(remainder_of(history("a:1:50:50:c@0"), primary, {}).kind, Kind::kWholeCopy) << "no common timeline";
 }
 
 TEST(Remainder, AForgottenForkCostsNoWrite) {
@@ -72,7 +74,7 @@ TEST(Remainder, AForgottenForkCostsNoWrite) {
   ASSERT_EQ(compare(recent, old).relation, Relation::kUnknown);
   EXPECT_TRUE(rank(recent, old) > 0);
   EXPECT_TRUE(rank(old, recent) < 0);
-  EXPECT_EQ(remainder_of(old, recent, {}), Remainder());
+  EXPECT_EQ(remainder_of(old, recent, {}), Remainder{Kind::kPossibleTail});
   EXPECT_EQ(remainder_of(recent, old, {}), Remainder{Kind::kTail});
   EXPECT_EQ(remainder_of(history("a:1:900:900:a@0"), recent, {}), Remainder{Kind::kTail});
 }

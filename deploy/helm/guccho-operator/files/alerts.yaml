@@ -168,7 +168,7 @@ groups:
           runbook_url: docs/kubernetes/alerts.md#gucchocopysetaside
           dashboard_url: /d/guccho-cluster?viewPanel=21&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: a node has set keys aside that no primary had'
-          description: *describe
+          description: See `kubectl guccho recover -n {{ $labels.namespace }} {{ $labels.cluster }}`.
       - alert: GucchoClockSkew
         expr: max by (namespace, cluster) (guccho_cluster_condition{condition="ClockSkew"}) == 1
         for: 5m

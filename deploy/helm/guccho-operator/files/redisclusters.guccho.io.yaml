@@ -1009,7 +1009,8 @@ spec:
                         description: The proof that the process has ended.
                       endNoticed: {type: string, format: date-time, description: When the operator first knew of that end.}
                       keys: {type: integer, format: int64, minimum: 0, description: When it last served slots.}
-                      lastWrite: {type: string, description: The timeline and offset of its last write when it last served slots.}
+                      lastWrite: {type: string, description: The timeline and offset of the last write that it served or followed.}
+                      copySetAside: {type: boolean, description: "It has set keys aside, so a scale-in waits for it."}
                       lastLoss: {type: string, format: date-time, description: The time of the last loss that it told of.}
                       silent: {type: boolean, description: It did not answer. The other fields are the last known ones.}
                       maxmemoryLowered: {type: boolean, description: The operator has shrunk this cache for a rollout.}

@@ -1,4 +1,7 @@
 // The effects of handlers: on the replication log, and on clients that watch, wait, subscribe or cache.
+#include <array>
+
+#include "node/commands/log_notes.h"
 #include "node/locks/writes.h"
 #include "node/migration/outflow.h"
 #include "node/runtime/worker/execution/execute.h"
@@ -86,7 +89,11 @@ void Executor::announce_drop(Database db, std::span<const std::string> keys) {
   const InDatabase selected(*this, db);
   std::vector<std::string_view> request{"UNLINK"};
   request.insert(request.end(), keys.begin(), keys.end());
+  worker_.log_batch().begin_unit(LogBatch::Wrap::kAlways);
+  if (node_.log.active() && worker_.routes().is_primary && worker_.running().replicates)
+    worker_.log_batch().add(db, std::array<std::string_view, 2>{"PING", commands::kCleanUpPing});
   replicate(request);
+  worker_.log_batch().end_unit();
   for (const std::string& key : keys) {
     worker_.watches().touch(key, [] { return true; }, db);
     if (worker_.tracking().wanted) uses_.tracker.touch(key, 0);

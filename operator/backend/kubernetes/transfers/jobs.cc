@@ -403,6 +403,13 @@ json store_job(const RedisCluster& cluster, const json& store, const ObjectKey& 
   return job.of_plugin(verb);
 }
 
+json recovery_job(const RedisCluster& cluster, const std::vector<std::string>& flags, const JobOptions& options) {
+  JobBuilder job(cluster, options, {"recover"});
+  job.reach_cluster("to");
+  for (const std::string& flag : flags) job.literal_argument(flag);
+  return job.of_plugin("recover");
+}
+
 json key_restore_job(const RedisCluster& cluster, const json& store, const ObjectKey& origin,
                      const std::vector<std::string>& flags, const JobOptions& options) {
   JobBuilder job(cluster, options, {"restore"});

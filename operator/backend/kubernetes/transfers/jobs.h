@@ -28,6 +28,7 @@ json canary_job(const RedisCluster& cluster, const JobOptions& options);
 // `verb` is "list", "verify" or "prune". A `cluster` without a UID stands for one that is gone.
 json store_job(const RedisCluster& cluster, const json& store, const ObjectKey& origin, const char* verb,
                const std::vector<std::string>& flags, const JobOptions& options);
+json recovery_job(const RedisCluster& cluster, const std::vector<std::string>& flags, const JobOptions& options);
 // `flags` are those of `guccho restore` that choose the keys and the moment.
 json key_restore_job(const RedisCluster& cluster, const json& store, const ObjectKey& origin,
                      const std::vector<std::string>& flags, const JobOptions& options);

@@ -247,6 +247,7 @@ std::shared_ptr<const cluster::View> ConvertedCore::convert(const old::View& vie
   out->root = cluster::TimelineName(view.root.value);
   out->released_root = cluster::TimelineName(view.released_root.value);
 #endif
+  out->leftovers = SlotSet::where([](Slot) { return true; });  // a release asks for no proof after a move
   for (const old::NodeView& node : view.nodes) out->nodes.push_back(to_new(node));
   return out;
 }
@@ -270,9 +271,11 @@ std::vector<cluster::Effect> ConvertedCore::convert(const std::vector<old::Effec
       [&](const old::SetReplicaOf& e) { add(SetReplicaOf{e.primary, e.reason}); },
       [&](const old::PromoteSelf& e) { add(PromoteSelf{e.reason}); },
 #ifdef GUCCHO_OLDER_RELEASE
-      [&](const old::DropKeysInSlots& e) { add(DropKeysInSlots{e.slots}); },
+      [&](const old::DropKeysInSlots& e) { add(DropKeysInSlots{e.slots, discard::Proof::kEndedMove}); },
 #else
-      [&](const old::DropKeysInSlots& e) { add(DropKeysInSlots{e.slots, e.may_be_last_copy}); },
+      [&](const old::DropKeysInSlots& e) {
+        add(DropKeysInSlots{e.slots, e.may_be_last_copy ? discard::Proof::kNone : discard::Proof::kEndedMove});
+      },
 #endif
       [&](const old::PauseWrites& e) { add(PauseWrites{e.until}); },
       [&](const old::ResumeWrites&) { add(ResumeWrites{}); },

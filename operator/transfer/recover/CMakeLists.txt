@@ -1,0 +1,1 @@
+guccho_library(guccho_transfer_recover SOURCES recover.cc set_aside_files.cc DEPS guccho_transfer_merge)
