@@ -43,15 +43,18 @@ Steps await_build(SearchJob& search, const Definition& built, search::Definition
 }
 
 // Deletes one page of the index's documents. `found` gets the number of all its documents.
-Steps delete_page(SearchJob& search, std::string_view index, int64_t& found, int64_t& deleted) {
+// A full node has room only for a short page. It refuses a long one after a wait, so `short_pages` follow each refusal.
+Steps delete_page(SearchJob& search, std::string_view index, int& short_pages, int64_t& found, int64_t& deleted) {
   constexpr size_t kKeysAtOnce = 500;
-  std::array<std::string_view, 6> query = {index, "*", "NOCONTENT", "LIMIT", "0", "10000"};
+  constexpr int kShortPagesInARow = 100;
+  std::array<std::string_view, 6> query = {index, "*", "NOCONTENT", "LIMIT", "0", short_pages > 0 ? "100" : "10000"};
+  short_pages = std::max(short_pages - 1, 0);
   Cursor result;
   co_await search.run_query(query, false, result);
-  // A full node has room only for a short page.
   if (!search.status && search.status.error().text == indexer::kNoRoomForResult) {
     search.status = {};
     query.back() = "100";
+    short_pages = kShortPagesInARow;
     result.rows.reset();
     co_await search.run_query(query, false, result);
   }
@@ -80,10 +83,11 @@ Steps delete_documents(SearchJob& search, std::string_view name) {
   co_await search.catalog.refresh(search.job, search.status);
   const search::DefinitionPtr definition = search.catalog.cached()->find(name);
   if (!definition) co_return;
+  int short_pages = 0;
   for (int64_t before = INT64_MAX; search.status;) {
     int64_t found = 0;
     int64_t deleted = 0;
-    co_await delete_page(search, definition->name, found, deleted);
+    co_await delete_page(search, definition->name, short_pages, found, deleted);
     if (!search.status || deleted >= found) co_return;
     if (found >= std::exchange(before, found)) search.fail("ERR Documents are added faster than they are deleted");
   }
