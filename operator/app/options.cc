@@ -74,8 +74,10 @@ std::string unknown_word(const CLI::App& app) {
   for (const CLI::App* sub : command.get_subcommands({})) known.push_back(sub->get_name());
   for (const CLI::Option* option : command.get_options()) known.push_back(option->get_name());
   std::string hint = did_you_mean(word, std::vector<std::string_view>(known.begin(), known.end()));
-  if (!word.starts_with('-') && command.get_option_no_throw("--file") != nullptr) {
+  if (!word.starts_with('-') && command.get_option_no_throw("-f") != nullptr) {
     hint = fmt::format(" (did you mean '-f {}'?)", word);
+  } else if (!word.starts_with('-') && command.get_name() == "recover") {
+    hint = " (a cluster's name follows --name, and each file has its own --file or --discard)";
   }
   return fmt::format("'{}' is not expected here{}", word, hint);
 }

@@ -54,6 +54,7 @@ void describe_keys(const RecoveredFile& done, TransferResult& out, OrderedJson& 
                                     shows_names && keys.count > keys.examples.size() ? " ..." : ""));
   }
   json.update({{"expired", done.expired}, {"inNewerFiles", done.superseded}, {"written", done.written}});
+  if (done.written != 0) out.lines.push_back(fmt::format("  {:>8} of these are now written", done.written));
   if (done.expired != 0) out.lines.push_back(fmt::format("  {:>8} expired since", done.expired));
   if (done.superseded != 0) out.lines.push_back(fmt::format("  {:>8} taken from a newer file above", done.superseded));
 }
@@ -96,6 +97,9 @@ void summarize(const Transfer& command, const std::vector<RecoveredFile>& files,
                    {"different", different},
                    {"written", written}});
   out.lines.push_back(applies ? fmt::format("wrote {} keys, and deleted none", written) : "nothing was changed");
+  const auto has_failed = [](const RecoveredFile& done) { return !done.error.empty(); };
+  if (!applies && std::any_of(files.begin(), std::prev(files.end()), has_failed))
+    out.lines.emplace_back("--apply writes no key of a file that is older than a failed one, unless --file names it");
   if (absent != 0) {
     if (!applies)
       out.lines.push_back(fmt::format("--apply adds the {} absent keys, and --match selects some of them", absent));

@@ -118,6 +118,14 @@ class Files(TransferCase):
         self.assertEqual([self.recover("--overwrite").result()["written"] for _ in range(2)], [2, 0])
         self.assertEqual(self.node.call("MGET", "both", "first"), [b"newer", b"1"])
 
+    def test_a_file_that_was_copied_keeps_its_place(self):
+        self.put_aside("slots-1.rdb", ("SET", "both", "older"))
+        time.sleep(1)  # a header has whole seconds
+        self.put_aside("slots-2.rdb", ("SET", "both", "newer"))
+        (self.aside / "slots-1.rdb").touch()
+        self.recover("--apply").result()
+        self.assertEqual(self.node.call("GET", "both"), b"newer")
+
     def test_a_cache_loses_no_key_to_it(self):
         self.put_aside("copy-1.rdb", *(("SET", f"k{n}", "x" * 1000) for n in range(5000)))
         self.node.call("CONFIG", "SET", "maxmemory-policy", "allkeys-lru", "maxmemory", "3mb")

@@ -45,7 +45,6 @@ class Recovery {
  private:
   void take_field(std::string_view name, std::string_view value) {
     if (name == commands::kSetAsideField) out_.reason = value;
-    if (name == "ctime") out_.file.written = UnixMillis(std::chrono::seconds(number_in(value)));
     if (name != commands::kDeletedKeyField || !deleted_) return;
     const Database db(static_cast<uint16_t>(number_in(value)));
     // The names wait in a temporary file, as keys without a value.

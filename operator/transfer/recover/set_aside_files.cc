@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 
 #include "operator/transfer/keys/key_sink.h"
 
@@ -23,6 +24,32 @@ Result<std::string_view> call_in_turn(Connection& node, Words request, const std
   return reply;
 }
 
+class DateReader : public KeySink {
+ public:
+  DateReader() : KeySink(SlotSet()) {}
+  Status function(std::string_view /*code*/) override { return {}; }
+  std::optional<UnixMillis> date() const { return date_; }
+
+ private:
+  void take_field(std::string_view name, std::string_view value) override {
+    if (name == "ctime") date_ = UnixMillis(std::chrono::seconds(number_in(value)));
+  }
+  Status take(Slot /*slot*/, rdb::Record&& /*record*/) override { return {}; }
+
+  std::optional<UnixMillis> date_;
+};
+
+// A copy, a restore or a repair of a file changes its modification time. So the time in its header counts.
+void read_date(Connection& node, SetAsideFile& file, const std::stop_token& stop) {
+  constexpr size_t kHeaderBytes = 256;
+  const Result<std::string_view> reply = call_in_turn(node, {"CLUSTER", "SETASIDE", "READ", file.name, "0"}, stop);
+  if (!reply) return;
+  DateReader header;
+  RdbInput input(file.name, header, file.bytes);
+  (void)input.feed(resp::text_of(*reply).substr(0, kHeaderBytes));
+  file.written = header.date().value_or(file.written);
+}
+
 // Redis has no such files, and a node of 0.4.0 only counts them.
 Status expect_no_files(Connection& node) {
   const Result<std::string_view> info = node.call({"INFO", "guccho"});
@@ -38,11 +65,15 @@ Status list_files(const Cluster& cluster, const ListedNode& member, const Run& r
   if (!node) return error_of(node);
   const Result<std::string_view> reply = call_in_turn(*node, {"CLUSTER", "SETASIDE", "LIST"}, run.stop);
   if (!reply) return is_reply(reply.error(), "ERR unknown") ? expect_no_files(*node) : error_of(reply);
+  const size_t first = into.size();
   for (resp::Elements files(*reply); files.left() != 0;) {
     resp::Elements fields(files.next());
     SetAsideFile& file = into.emplace_back(SetAsideFile{member, std::string(resp::text_of(fields.next()))});
     file.bytes = static_cast<uint64_t>(resp::integer_of(fields.next()));
-    file.written = UnixMillis(Millis(resp::integer_of(fields.next())));
+    file.written = file.modified = UnixMillis(Millis(resp::integer_of(fields.next())));
+  }
+  for (SetAsideFile& file : std::span(into).subspan(first)) {
+    if (!file.has_only_commands()) read_date(*node, file, run.stop);
   }
   return {};
 }
@@ -72,7 +103,8 @@ Result<SetAsideFiles> find_set_aside_files(Cluster& cluster, const std::vector<s
   std::erase_if(found.files, [&names](const SetAsideFile& file) {
     return !names.empty() && std::ranges::count(names, file.name, name_in) == 0;
   });
-  std::ranges::stable_sort(found.files, std::greater(), &SetAsideFile::written);
+  std::ranges::stable_sort(found.files, std::greater(),
+                           [](const SetAsideFile& file) { return std::pair(file.written, file.modified); });
   return found;
 }
 

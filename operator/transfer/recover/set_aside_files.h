@@ -14,7 +14,8 @@ struct SetAsideFile {
   ListedNode node;
   std::string name;
   uint64_t bytes = 0;
-  UnixMillis written{};  // by the node's clock
+  UnixMillis written{};   // by the node's clock, in whole seconds if the file's header tells it
+  UnixMillis modified{};  // orders the files of one second
 
   std::string node_name() const { return node.host_name.empty() ? node.address.str() : node.host_name; }
   // Release 0.4.0 kept only the commands of a tail.
