@@ -356,7 +356,7 @@ class Figures(Case):
         data = b"REDIS0009\x02\x01k\x02\x01a\x01a\xff" + bytes(8)
         replica.call("CLIENT", "KILL", "TYPE", "master")
         self.moves(primary, "sync_partial_ok")
-        replica.call("CONFIG", "SET", "cluster-replica-no-failover", "yes")
+        replica.call("CONFIG", "SET", "cluster-replica-no-failover", "yes", "set-aside-copies", 0)
         primary.kill()
         by_hand = handmade.Primary(primary.port, node_id)
         self.addCleanup(by_hand.close)

@@ -170,7 +170,7 @@ class SlowWorkers(Stream):
 
     def test_a_load_longer_than_the_timeout_does_not_end_its_link(self):
         """The load waits for a worker that has a script to run; that takes as long as the test wants."""
-        by_hand, replica = self.followed()
+        by_hand, replica = self.followed(set_aside_copies=0)
         link = by_hand.accept()
         key = self.of_workers()[1]
         self.keep_busy(replica, key)

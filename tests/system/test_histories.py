@@ -98,7 +98,7 @@ class Histories(HistoryCase):
             self.strike()
         self.recovered_shards()
         change()
-        self.cluster.wait_settled(PATIENCE)
+        until(self.is_scaled, PATIENCE, f"the cluster is Ready with {self.cluster.spec}")
 
     def scale(self) -> None:
         size = next(size for size in SIZES if size != self.cluster.spec["primaries"])

@@ -78,7 +78,7 @@ class Moves(FaultCase):
         self.cluster.run("scale", "--primaries", str(size))
         strikes = self.dice.randint(2, 4) if WITH_FAULTS else 0
         deadline = time.monotonic() + PATIENCE
-        while not self.cluster.is_settled():
+        while not self.is_scaled():
             self.assertLess(time.monotonic(), deadline, f"the cluster is not Ready with {size} primaries")
             if not strikes:
                 time.sleep(0.2)
