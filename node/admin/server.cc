@@ -51,6 +51,15 @@ Status prepare_directory(const std::string& path) {
   return {};
 }
 
+// A copy of a volume, or a new fsGroup, changes the owner or the mode of the directory.
+Status close_directory(const std::string& path) {
+  struct stat s {};
+  if (::lstat(path.c_str(), &s) == 0 && S_ISDIR(s.st_mode)) {
+    s.st_uid == ::geteuid() ? ::chmod(path.c_str(), 0700) : ::rmdir(path.c_str());
+  }
+  return prepare_directory(path);
+}
+
 Status check_readable(const char* directive, const std::string& path) {
   if (::access(path.c_str(), R_OK) == 0) return {};
   return fail(fmt::format("{}: cannot read {}: {}", directive, path, std::strerror(errno)));
@@ -175,7 +184,12 @@ Result<std::unique_ptr<AdminServer>> AdminServer::start(AdminHost& host, const L
   if (!terms) return fail(terms.error().text);
   auto server = std::make_unique<Server>(host, std::move(*terms));
   if (!listen.socket_path.empty()) {
-    if (const Status s = server->listen_on_socket(listen.socket_path); !s) return fail(s.error().text);
+    const Status closed = listen.is_default_socket ? close_directory(directory_of(listen.socket_path)) : Status();
+    if (!closed) {
+      log::warning("{}. The node runs without an admin socket", closed.error().text);
+    } else if (const Status s = server->listen_on_socket(listen.socket_path); !s) {
+      return fail(s.error().text);
+    }
   }
   if (listen.port != 0) {
     if (const Status s = server->listen_on_port(listen); !s) return fail(s.error().text);

@@ -23,6 +23,8 @@ struct Listen {
   std::string key_file;
   std::string ca_file;    // who signs the callers' certificates
   std::string term_file;  // where the greatest fencing term is kept
+  // Nobody has asked for this path. So its directory is closed if it is ours, and otherwise the node has no socket.
+  bool is_default_socket = false;
 };
 
 class AdminServer {

@@ -23,6 +23,7 @@
 #include "node/config/live_settings.h"
 #include "node/config/load.h"
 #include "node/files/data_dir.h"
+#include "node/files/group_access.h"
 #include "node/files/text_file.h"
 #include "node/machine/machine.h"
 #include "node/runtime/node.h"
@@ -139,6 +140,11 @@ int main(int argc, char** argv) {
   Result<std::string> dir = files::enter_directory(options.config.dir);
   if (!dir) return refuse(dir.error().text);
   options.config.dir = *dir;
+  // The operator sets a variable, since an image of an older release would refuse a directive.
+  if (const char* site_file = std::getenv("GUCCHO_SITE_FILE")) {
+    options.site_file = site_file;
+    files::share_with_group(*dir);
+  }
   if (Status s = add_live_settings(options); !s) return refuse(s.error().text);
   const config::Supervised supervised = options.config.supervised;
   const bool notifies = supervised == config::Supervised::kSystemd ||

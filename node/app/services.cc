@@ -227,7 +227,8 @@ class RunningServices final : public Services {
                                                       .cert_file = config.admin_tls_cert_file,
                                                       .key_file = config.admin_tls_key_file,
                                                       .ca_file = config.admin_tls_ca_cert_file,
-                                                      .term_file = config.admin_term_file()});
+                                                      .term_file = config.admin_term_file(),
+                                                      .is_default_socket = config.admin_socket == config.default_admin_socket()});
     if (!server) return fail(server.error().text);
     admin_ = std::move(*server);
     return {};

@@ -1,5 +1,5 @@
 guccho_library(guccho_cluster
-  SOURCES claim_text.cc generation.cc member.cc member_wait.cc move_protocol.cc nodes_conf.cc own_file.cc peer_version.cc
+  SOURCES claim_text.cc generation.cc member.cc member_wait.cc move_protocol.cc nodes_conf.cc own_file.cc saved_addresses.cc peer_version.cc
           view.cc
           state/core_state.cc state/failure_detector.cc state/membership.cc state/slot_owners.cc
           quorum/acceptor.cc quorum/obstacles.cc quorum/roster_store.cc quorum/round.cc quorum/voter_choice.cc

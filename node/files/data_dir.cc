@@ -13,6 +13,7 @@
 
 #include "node/base/descriptor.h"
 #include "node/base/directory_sync.h"
+#include "node/files/disk.h"
 #include "node/files/text_file.h"
 
 namespace guccho::files {
@@ -73,7 +74,7 @@ Status DataDir::open(const std::string& path, const std::string& lock_name) {
     return fail("dir: cannot write in '" + path + "': " + reason() + " (change its owner or mode)");
   }
   const std::string lock = file(lock_name + ".lock");
-  lock_fd_ = ::open(lock.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644);
+  lock_fd_ = open_lock_file(lock);
   if (lock_fd_ < 0) {
     return fail("dir: cannot write in '" + path + "': " + reason() + " (change its owner or mode: '" + lock + "')");
   }
@@ -98,7 +99,7 @@ Status replace_file(const std::string& path, std::string_view text) {
   struct stat old {};
   const bool existed = stat(target.c_str(), &old) == 0;
   const std::string temporary = target + ".tmp-" + std::to_string(getpid());
-  const int fd = ::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, existed ? 0600 : 0644);
+  const int fd = ::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, existed ? 0600 : 0664);
   if (fd < 0) return fail("cannot write '" + temporary + "': " + reason());
   if (existed) {
     (void)!fchown(fd, old.st_uid, old.st_gid);

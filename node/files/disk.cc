@@ -119,7 +119,7 @@ class SystemDisk final : public Disk {
     return checked(!may_exist(path) || unlink(path.c_str()) == 0, "remove", path);
   }
   Status make_directory(const std::string& path) override {
-    return checked(mkdir(path.c_str(), 0755) == 0 || errno == EEXIST, "make", path);
+    return checked(mkdir(path.c_str(), 0775) == 0 || errno == EEXIST, "make", path);
   }
   Status sync_directory(const std::string& path) override {
     const Descriptor directory(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
@@ -128,7 +128,7 @@ class SystemDisk final : public Disk {
 
  private:
   static Result<std::unique_ptr<File>> open_with(const std::string& path, int flags) {
-    Descriptor file(::open(path.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC | flags, 0644));
+    Descriptor file(::open(path.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC | flags, 0664));
     if (!file) return cannot("write", path);
     return std::make_unique<SystemFile>(std::move(file), path);
   }
@@ -190,9 +190,17 @@ std::optional<Space> space_at(const std::string& path) {
   return Space{uint64_t{space.f_blocks} * space.f_frsize, free - std::min(free, reserve_of(space) * 3 / 2)};
 }
 
+int open_lock_file(const std::string& path) {
+  const int fd = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0664);
+  if (fd >= 0 || errno != EACCES) return fd;
+  const int of_other_user = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  errno = EACCES;
+  return of_other_user;
+}
+
 Result<Descriptor> lock_name(const std::string& path) {
   const std::string name = path + ".lock";
-  Descriptor lock(::open(name.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
+  Descriptor lock(open_lock_file(name));
   if (!lock) return cannot("write", name);
   if (flock(lock.get(), LOCK_EX | LOCK_NB) == 0) return lock;
   return fail(fmt::format("'{}' is in use by another node process (give each node a directory of its own)", path));

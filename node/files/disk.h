@@ -71,6 +71,8 @@ struct Space {
 };
 // Of the file system that has this path. Returns nullopt if it does not tell.
 std::optional<Space> space_at(const std::string& path);
+// Returns a descriptor for flock(), or -1 with errno. A file that another user has left is opened only for reading.
+int open_lock_file(const std::string& path);
 // Locks PATH.lock until the descriptor is closed.
 Result<Descriptor> lock_name(const std::string& path);
 

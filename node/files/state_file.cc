@@ -64,7 +64,7 @@ bool StateFile::open_spare() {
     spare_ = Descriptor(open(spare_path_.c_str(), kOpenFlags));
     if (!is_only_name(spare_path_, spare_)) {
       unlink(spare_path_.c_str());
-      spare_ = Descriptor(open(spare_path_.c_str(), kOpenFlags | O_CREAT | O_EXCL, 0644));
+      spare_ = Descriptor(open(spare_path_.c_str(), kOpenFlags | O_CREAT | O_EXCL, 0664));
       if (!spare_) return false;
     }
     if (!current_) current_ = Descriptor(open(path_.c_str(), kOpenFlags));

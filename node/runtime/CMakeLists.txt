@@ -23,7 +23,7 @@ guccho_library(guccho_runtime
           worker/replica_gate.cc
           accept_thread.cc completeness.cc cluster_commands.cc data.cc diagnostics.cc exclusive.cc exec_requests.cc hand_over.cc host.cc huge_pages.cc
           listener.cc measure.cc memory_keeper.cc node.cc ports.cc outcome_commands.cc replica_commands.cc sessions.cc settings.cc
-          lock_commands.cc set_aside_commands.cc shutdown.cc single_job.cc users.cc
+          lock_commands.cc set_aside_commands.cc shutdown.cc single_job.cc site.cc users.cc
           control/cluster_config.cc control/control.cc control/control_link.cc control/control_wait.cc
           control/control_publish.cc control/state_writer.cc state/bus_outbox.cc state/cursors.cc
           state/shard_query.cc

@@ -13,6 +13,7 @@
 #include "node/runtime/control/control.h"
 #include "node/runtime/router/links/client_ids.h"
 #include "node/runtime/router/router.h"
+#include "node/runtime/site.h"
 
 namespace guccho::runtime {
 
@@ -38,6 +39,9 @@ Status Node::start() {
     if (Status s = settings_.reload_tls(); !s) return s;
   }
   if (Status s = users_.load_users(); !s) return s;
+  if (!options_.site_file.empty()) {
+    if (Status s = enter_site(data_dir_, *config, options_.site_file); !s) return s;
+  }
   if (Status s = load_cluster_state(); !s) return s;
   if (Status s = ports_.open(); !s) return s;
   replication_ = std::make_unique<replication::Replication>(host_);

@@ -44,6 +44,7 @@ struct NodeOptions {
   config::Config defaults;  // of this machine, for CONFIG REWRITE
   std::string config_file;  // absolute; empty: started without one
   std::string executable;
+  std::string site_file;  // see site.h; empty: the node runs in no pod of the operator
   bool notifies = false;  // systemd is told when the node serves
 };
 

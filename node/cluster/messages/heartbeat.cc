@@ -29,7 +29,8 @@ constexpr Millis kNewsPause{10};
 bus::Extensions Heartbeats::extensions_for(const Node* to) {
   bus::Extensions x;
   if (to == nullptr) return x;
-  if ((to->takes_extensions || to->is_guccho()) && !config_.announce.hostname.empty()) {
+  // A peer with a host name has sent an extension, also if that was before this node's restart.
+  if ((to->takes_extensions || to->is_guccho() || !to->hostname.empty()) && !config_.announce.hostname.empty()) {
     x.hostname = config_.announce.hostname;
   }
   if (to->takes_shard_id || to->is_guccho() || to->version.is_valkey()) {

@@ -9,6 +9,7 @@
 #include "node/config/live_settings.h"
 #include "node/runtime/control/control_publish.h"
 #include "node/runtime/node.h"
+#include "node/runtime/site.h"
 
 namespace guccho::runtime {
 namespace {
@@ -26,6 +27,14 @@ net::Stream accept_on_bus(int fd, const config::Config& config, std::shared_ptr<
   if (!config.live) return net::Stream::plain(fd);
   const bool closed = config.live->bus == config::BusTls::kRequired;
   return net::Stream::accepted(fd, {.contexts = std::move(contexts), .takes_plaintext = !closed});
+}
+
+// A copy of a cluster has the original's node IDs, and one of its pods may get an address that the original still
+// dials.
+bool is_from_other_site(Node& node, const bus::Message& message) {
+  const auto* ping = std::get_if<bus::PingBody>(&message.body);
+  return !node.options().site_file.empty() && message.header.own && ping != nullptr && ping->extensions.hostname &&
+         are_of_different_sites(node.state().config()->cluster_announce_hostname, *ping->extensions.hostname);
 }
 
 }  // namespace
@@ -130,6 +139,10 @@ void Control::Link::take_whole(std::string_view bytes) {
   if (peer_.is_null()) control_.silent_.erase(id_.value);
   auto message = bus::decode(bytes);
   if (!message) return reject(message.error());
+  if (is_from_other_site(control_.node_, *message)) {
+    log::verbose("Closing the bus link with {}, which is a pod of another cluster", remote_ip_);
+    return lose(false);
+  }
   if (peer_.is_null()) framer_.lift_limit();
   control_.links_changed_ |= std::exchange(peer_, message->header.sender) != message->header.sender;
   peer_expands_ |= cluster::sender_version(message->header).knows_healing();
