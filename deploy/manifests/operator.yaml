@@ -383,6 +383,11 @@ spec:
                 required:
                 - address
                 type: object
+              hibernate:
+                description: 'true: all pods stop after their last save, and the PVCs,
+                  Secrets and Services stay. It needs persistence with storage. Only
+                  on Kubernetes.'
+                type: boolean
               image:
                 description: 'The container image to run. Without it: the operator''s
                   choice when the cluster was made, which status.image keeps until
@@ -682,14 +687,15 @@ spec:
                         - Delete
                         type: string
                       size:
-                        description: Given when the cluster is made, each node gets
-                          a PersistentVolumeClaim of this size, which can grow later.
-                          Without it the files end with the pod. Not used locally.
+                        description: Each node gets a PersistentVolumeClaim of this
+                          size. A larger size grows the PVCs, and a smaller one replaces
+                          them. Without it the files end with the pod. It cannot be
+                          removed once a node uses a PVC. Not used locally.
                         pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                         x-kubernetes-int-or-string: true
                       storageClassName:
-                        description: Without it, the default class. It is fixed once
-                          a PVC is bound.
+                        description: Without it, the default class. A change replaces
+                          the PVCs, one at a time.
                         maxLength: 253
                         type: string
                     type: object
@@ -753,6 +759,28 @@ spec:
                     description: Any fields of a PodSpec.
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
+                type: object
+              podsInherit:
+                description: The labels and annotations of this resource that the
+                  pods of nodes and Jobs get. An entry is a name, in which * stands
+                  for any text. A change restarts no node. Not used locally.
+                properties:
+                  annotations:
+                    description: Without it, none.
+                    items:
+                      maxLength: 317
+                      minLength: 1
+                      type: string
+                    maxItems: 100
+                    type: array
+                  labels:
+                    description: Without it, all labels. An empty list selects none.
+                    items:
+                      maxLength: 317
+                      minLength: 1
+                      type: string
+                    maxItems: 100
+                    type: array
                 type: object
               primaries:
                 description: How many primaries share the 16384 slots. kubectl scale
@@ -963,6 +991,11 @@ spec:
               rule: '!has(self.durability) || self.durability.acknowledge != ''replica''
                 || (self.replicasPerPrimary > 0 && self.primaries + self.replicasPerPrimary
                 > 2)'
+            - fieldPath: .hibernate
+              message: the keys would end with the pods. First set persistence.mode
+                and persistence.storage.size
+              rule: '!has(self.hibernate) || !self.hibernate || (self.persistence.mode
+                != ''none'' && has(self.persistence.storage.size))'
           status:
             default:
               observedGeneration: -1
@@ -1077,7 +1110,7 @@ spec:
                 x-kubernetes-list-type: map
               extraReplicaInShard:
                 description: This shard has one more replica while one of its nodes
-                  restarts or moves.
+                  restarts, moves or gets a new volume.
                 format: int32
                 minimum: 0
                 type: integer
@@ -1105,6 +1138,22 @@ spec:
                   description: A node ID.
                   type: string
                 type: array
+              hibernation:
+                description: Absent unless the cluster hibernates, or is on its way
+                  there or back.
+                properties:
+                  since:
+                    description: When the state began.
+                    format: date-time
+                    type: string
+                  state:
+                    description: No replica is promoted in these states.
+                    enum:
+                    - Stopping
+                    - Stopped
+                    - Waking
+                    type: string
+                type: object
               image:
                 description: The image that applies while spec.image is absent.
                 type: string
@@ -1425,6 +1474,7 @@ spec:
                 - Ready
                 - Degraded
                 - Failed
+                - Hibernated
                 type: string
               podMove:
                 description: The last attempt to move a replica's pod to another Node.
@@ -1575,6 +1625,25 @@ spec:
               version:
                 description: The release that applies while spec.version is absent.
                 type: string
+              volumes:
+                description: Whether the PVCs have the size and the class of the spec.
+                properties:
+                  size:
+                    description: The size that the spec asked for.
+                    type: string
+                  state:
+                    description: With Unconfirmed and TooSmall, the condition StorageUnchanged
+                      says what to do.
+                    enum:
+                    - Current
+                    - Unconfirmed
+                    - TooSmall
+                    - Replacing
+                    type: string
+                  storageClassName:
+                    description: The class that the spec asked for.
+                    type: string
+                type: object
             type: object
         required:
         - spec
@@ -2091,6 +2160,9 @@ rules:
   - apiGroups: ['']
     resources: [nodes]
     verbs: [get, list, watch]
+  - apiGroups: [storage.k8s.io]
+    resources: [storageclasses]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -2125,20 +2197,24 @@ rules:
     verbs: [get, list, watch, create, patch, delete]
   - apiGroups: ['']
     resources: [persistentvolumeclaims]
-    verbs: [list, watch, create, patch, delete]  # create: only as a dry run, to learn why a claim is refused
+    verbs: [list, watch, create, patch, delete]
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [get, list, watch, create, patch, delete]
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [get, list, watch, create, patch, delete]
-  # The operator creates pods as a dry run only: would the API server accept the new ones?
+  # The operator creates pods and claims as a dry run, and really only while a shard gets its first volumes.
   - apiGroups: ['']
     resources: [pods]
     verbs: [get, list, watch, create, patch, delete]
   - apiGroups: ['']
     resources: [pods/resize]
     verbs: [patch]
+  # A namespace's UID tells a restored cluster from its original.
+  - apiGroups: ['']
+    resources: [namespaces]
+    verbs: [get]
   - apiGroups: ['']
     resources: [events]
     verbs: [create]

@@ -90,6 +90,7 @@ int run(const InCluster& options) {
       **client, store, options.namespaces,
       {.allow_pod_template = options.allow_pod_template,
        .own_namespace = environment("POD_NAMESPACE"),
+       .lease = lease.str(),
        .transfer_news = [&](const RedisCluster& each) { return transfers.news_of(each); }});
 
   using guccho::metrics::HttpPages;

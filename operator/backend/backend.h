@@ -102,6 +102,21 @@ class Backend {
   virtual Answer release_storage(const ObjectKey& cluster, const std::string& storage_id, const std::string& evidence,
                                  const CallContext& call) = 0;
 
+  // Deletes this volume for ever, and ends this incarnation in an orderly way. Its place starts again on a volume of the
+  // spec's size and class.
+  virtual Answer replace_volume(const RedisCluster& /*cluster*/, InstanceId /*id*/, const Incarnation& /*incarnation*/,
+                                const std::string& /*volume*/, const CallContext& /*call*/) {
+    return Answer::refused("this world has no volumes");
+  }
+
+  // Ends and removes all places of a shard, and keeps their storage. wake() brings the same places back.
+  virtual Answer hibernate(const ObjectKey& /*cluster*/, int /*shard*/, const CallContext& /*call*/) {
+    return Answer::refused("this world does not hibernate");
+  }
+  virtual Answer wake(const ObjectKey& /*cluster*/, int /*shard*/, const CallContext& /*call*/) {
+    return Answer::refused("this world does not hibernate");
+  }
+
   // Publishes who is primary and who replica (labels, a file): for others to read, never read back by the planner.
   virtual Answer set_roles(const ObjectKey& cluster, const std::map<InstanceId, Role>& roles,
                            const CallContext& call) = 0;

@@ -21,7 +21,7 @@ constexpr std::array<std::string_view, 10> kPassingHolds = {
 bool is_grave(const Step& step) {
   if (const auto* failover = std::get_if<Failover>(&step)) return failover->proof.has_value();
   if (const auto* forget = std::get_if<Forget>(&step)) return forget->proof.has_value();
-  return std::holds_alternative<ReleaseStorage>(step);
+  return std::holds_alternative<ReleaseStorage>(step) || std::holds_alternative<ReplaceVolume>(step);
 }
 
 bool is_routine(const Step& step) {

@@ -48,6 +48,11 @@ class Executor {
   Answer operator()(const ReleaseStorage& s) {
     return backend_.release_storage(cluster_.key, s.storage, s.evidence, call_);
   }
+  Answer operator()(const ReplaceVolume& s) {
+    return backend_.replace_volume(cluster_, s.at.place, s.incarnation, s.volume, call_);
+  }
+  Answer operator()(const Hibernate& s) { return backend_.hibernate(cluster_.key, s.shard, call_); }
+  Answer operator()(const Wake& s) { return backend_.wake(cluster_.key, s.shard, call_); }
   Answer operator()(const Meet& s) {
     const Instance* peer = observed_.world.find(s.peer.place);
     if (!peer) return Answer::conflict(s.peer.place.str() + " is not there");

@@ -47,11 +47,12 @@ Answer Reconciler::still_leading(FencingTerm term) {
 
 // Somebody has seen a greater term than ours. Either another operator leads, and this one stops; or terms were counted
 // anew, as after the loss of a Lease, and ours becomes the greatest.
-Outcome Reconciler::outgrow(FencingTerm seen, std::stop_token stop) {
+Outcome Reconciler::outgrow(State& state, FencingTerm own, FencingTerm seen, std::stop_token stop) {
   const auto term = parts_.leadership.outgrow(seen, {options_.call_timeout, stop});
   if (!term) {
     return {.failed = true, .again = std::nullopt, .error = "fenced: " + term.error().text, .plan = std::nullopt};
   }
+  if (state.world_told == own) state.rivals.note_greater_term(parts_.clock.now());
   return {.failed = false,
           .again = kLeadershipRetry,
           .error = fmt::format("fenced: term {} was seen, ours is {} now", seen.value, term->value),

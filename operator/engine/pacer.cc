@@ -8,7 +8,8 @@ Millis Pacer::patience(const Step& step) {
   // or two; everything else shows in the next observation.
   if (std::holds_alternative<Failover>(step)) return Millis(5000);
   // A node that ends hands over what it has first.
-  if (std::holds_alternative<Restart>(step)) return Millis(5000);
+  if (std::holds_alternative<Restart>(step) || std::holds_alternative<ReplaceVolume>(step)) return Millis(5000);
+  if (std::holds_alternative<Hibernate>(step) || std::holds_alternative<Wake>(step)) return Millis(1000);
   if (std::holds_alternative<Meet>(step)) return Millis(1500);
   if (std::holds_alternative<EnsureShard>(step) || std::holds_alternative<RemoveHighest>(step)) return Millis(1000);
   if (std::holds_alternative<SetMaxmemory>(step)) return Millis(1000);

@@ -88,7 +88,8 @@ bool is_world_step(const Step& step) {
 }
 
 bool makes_places(const Step& step) {
-  return std::holds_alternative<EnsureShard>(step) || std::holds_alternative<Restart>(step);
+  return std::holds_alternative<EnsureShard>(step) || std::holds_alternative<Restart>(step) ||
+         std::holds_alternative<ReplaceVolume>(step);
 }
 
 bool needs_no_new_place(const Step& step) {
@@ -258,7 +259,9 @@ Outcome Reconciler::run_round(const ObjectKey& key, std::stop_token stop) {
   state.observed_at = parts_.clock.now();
   FencingTerm seen = *term;
   for (const auto& [place, status] : observed->nodes) seen.value = std::max(seen.value, status.fencing_term);
-  if (seen > *term) return outgrow(seen, stop);
+  if (seen > *term) return outgrow(state, *term, seen, stop);
+  const std::optional<Trouble> rival = state.rivals.trouble(state.observed_at);
+  if (rival) observed->world.troubles.push_back(*rival);
 
   if (!cluster.status.moves) state.refused_moves.clear();
   observed->refused_moves = state.refused_moves;
@@ -278,7 +281,8 @@ Outcome Reconciler::run_round(const ObjectKey& key, std::stop_token stop) {
   for (const News& news : plan.news) say(cluster, state, state.choice.of_news(news));
   for (Event& event : state.choice.end_round(plan, parts_.clock.now())) say(cluster, state, std::move(event));
   if (answer.kind == Answer::Kind::kFenced) {
-    Outcome outcome = outgrow(seen, stop);
+    if (rival) write_status_if_due(state, *term, stop);
+    Outcome outcome = outgrow(state, *term, seen, stop);
     outcome.plan = std::move(plan);
     return outcome;
   }
@@ -416,7 +420,7 @@ Answer Reconciler::act(const Plan& plan, const Observed& observed, const RedisCl
     if (is_detail) state.warnings.push_back(what);
     say(cluster, state,
         {.severity = is_detail ? Event::Severity::kNormal : Event::Severity::kWarning,
-         .reason = std::string(name_of(step)) + "Failed",
+         .reason = std::string(name_of(step)) + (is_detail ? "Deferred" : "Failed"),
          .message = what,
          .is_detail = is_detail});
     if (worst.ok() || worst.kind == Answer::Kind::kConflict) worst = {answer.kind, what};

@@ -21,6 +21,7 @@
 #include "operator/engine/idle_watch.h"
 #include "operator/engine/pacer.h"
 #include "operator/engine/release.h"
+#include "operator/engine/rival_watch.h"
 #include "operator/engine/settings_keeper.h"
 #include "operator/plan/plan.h"
 
@@ -109,6 +110,7 @@ class Reconciler {
     SettingsKeeper settings;
     std::map<NodeId, RefusedMove> refused_moves;  // for the next plans
     std::optional<Idle> idle;
+    RivalWatch rivals;
     FencingTerm world_told;              // our term, once the world has it
     std::set<std::string> not_tellable;  // processes of nodes of the first release, which learn a term from orders only
   };
@@ -148,7 +150,7 @@ class Reconciler {
   Answer tell_term(const Observed& observed, const RedisCluster& cluster, State& state, FencingTerm term,
                    std::stop_token stop);
   Answer still_leading(FencingTerm term);
-  Outcome outgrow(FencingTerm seen, std::stop_token stop);
+  Outcome outgrow(State& state, FencingTerm own, FencingTerm seen, std::stop_token stop);
 
   Parts parts_;
   EngineOptions options_;

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "node/base/glob.h"
 #include "operator/model/access_json.h"
 #include "operator/model/print.h"
 #include "operator/model/transfers_json.h"
@@ -119,6 +120,10 @@ RedisClusterSpec spec_of(const json& spec) {
   if (const auto it = spec.find("podTemplate"); it != spec.end() && !it->empty()) out.pod_template = it->dump();
   out.paused = spec.at("paused");
   out.deletion_protection = spec.value("deletionProtection", false);
+  out.hibernate = spec.value("hibernate", false);
+  const json inherit = spec.value("podsInherit", json::object());
+  if (inherit.contains("labels")) out.inherited_labels = inherit.at("labels").get<std::vector<std::string>>();
+  out.inherited_annotations = inherit.value("annotations", std::vector<std::string>());
   read_access(spec, out);
   out.transfers = transfers_spec_of(spec);
   return out;
@@ -182,6 +187,19 @@ PodMove pod_move_of(const json& in) {
           .over = in.value("over", false)};
 }
 
+VolumeChange volume_change_of(const json& in) {
+  using enum VolumeChange::State;
+  return {.state = named(in, "state", std::array{kUnconfirmed, kCurrent, kTooSmall, kReplacing}),
+          .size = text_at(in, "size"),
+          .storage_class = text_at(in, "storageClassName")};
+}
+
+Hibernation hibernation_of(const json& in) {
+  using enum Hibernation::State;
+  return {.state = named(in, "state", std::array{kStopping, kStopped, kWaking}),
+          .since = optional_time_at(in, "since").value_or(UnixMillis())};
+}
+
 NodeSummary node_of(const json& in) {
   return NodeSummary{.id = *NodeId::parse(in.at("id").get_ref<const std::string&>()),
                      .instance = {.shard = bounded(in.at("shard")), .ordinal = bounded(in.at("ordinal"))},
@@ -236,6 +254,10 @@ Result<Moves> moves_of(const json& in) {
 
 }  // namespace
 
+bool matches_any(const std::vector<std::string>& patterns, std::string_view name) {
+  return std::ranges::any_of(patterns, [name](const std::string& pattern) { return glob_match(pattern, name); });
+}
+
 std::string_view field_text(Evidence evidence) {
   for (const auto& [each, name] : kEvidence) {
     if (each == evidence) return name;
@@ -245,9 +267,9 @@ std::string_view field_text(Evidence evidence) {
 
 Result<RedisClusterStatus> status_of(const json& in) {
   RedisClusterStatus out;
-  out.phase =
-      named(in, "phase",
-            std::array{Phase::kInitializing, Phase::kReconciling, Phase::kReady, Phase::kDegraded, Phase::kFailed});
+  out.phase = named(in, "phase",
+                    std::array{Phase::kInitializing, Phase::kReconciling, Phase::kReady, Phase::kDegraded,
+                               Phase::kFailed, Phase::kHibernated});
   // The schema's default is -1, for deployment tools.
   out.observed_generation = std::max(in.value("observedGeneration", int64_t{0}), int64_t{0});
   out.checked = optional_time_at(in, "lastChecked");
@@ -272,6 +294,8 @@ Result<RedisClusterStatus> status_of(const json& in) {
   out.restarted = text_at(in, "restarted");
   if (in.contains("extraReplicaInShard")) out.extra_replica = bounded(in.at("extraReplicaInShard"));
   if (in.contains("podMove")) out.pod_move = pod_move_of(in.at("podMove"));
+  if (in.contains("volumes")) out.volumes = volume_change_of(in.at("volumes"));
+  if (in.contains("hibernation")) out.hibernation = hibernation_of(in.at("hibernation"));
   if (in.contains("live")) out.live = live_status_of(in.at("live"));
   out.transfers = transfers_status_of(in);
   if (in.contains("moves")) {
@@ -311,6 +335,11 @@ Result<RedisCluster> cluster_of(const json& admitted) {
   out.rotate_authority = text_at(metadata.value("annotations", json::object()), kRotateAuthorityAnnotation);
   out.labels = texts_at(metadata, "labels");
   out.spec = spec_of(admitted.at("spec"));
+  out.annotations = texts_at(metadata, "annotations");
+  out.confirms_volume_change =
+      text_at(metadata.value("annotations", json::object()), kReplaceVolumesAnnotation) == "true";
+  std::erase_if(out.annotations,
+                [&](const auto& annotation) { return !matches_any(out.spec.inherited_annotations, annotation.first); });
   if (admitted.contains("status")) {
     auto status = status_of(admitted.at("status"));
     if (!status) return std::unexpected(status.error());

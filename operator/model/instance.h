@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -118,6 +119,7 @@ struct Instance {
   Resizing resizing = {};
   // Its life may not show this yet: its machine is silent, its StatefulSet is deleted, or the node stops by itself.
   bool end_is_ordered = false;
+  bool has_outdated_volume = false;  // the spec asks for another class, a smaller size, or a first claim
 
   bool is_going() const { return end_is_ordered || std::holds_alternative<Terminating>(life); }
   friend bool operator==(const Instance&, const Instance&) = default;
@@ -182,6 +184,9 @@ struct World {
   // Machines that could take a pod, ascending. Listed only while the cluster's placement is limited.
   std::vector<std::string> open_machines;
   std::map<int, std::string> steered;  // shards whose next pod must start on this machine
+  std::set<int> outdated_claim_templates;  // shards whose next pod would get an outdated volume
+  std::string growing_volume;              // in words: a volume that lacks the spec's size; empty: none does
+  std::set<int> hibernated_shards;
   std::vector<Trouble> troubles;
   std::optional<TransferNews> transfers;  // none: this world runs no such programs
   std::shared_ptr<const AdminCredentials> credentials;  // null: the admin services need none

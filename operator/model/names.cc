@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "operator/model/instance.h"
 #include "operator/model/node_status.h"
@@ -97,8 +98,20 @@ std::string_view to_string(Phase phase) {
       return "Degraded";
     case Phase::kFailed:
       return "Failed";
+    case Phase::kHibernated:
+      return "Hibernated";
   }
   return "?";
+}
+
+std::string_view to_string(VolumeChange::State state) {
+  constexpr std::array<std::string_view, 4> kNames = {"Current", "Unconfirmed", "TooSmall", "Replacing"};
+  return kNames.at(static_cast<size_t>(state));
+}
+
+std::string_view to_string(Hibernation::State state) {
+  constexpr std::array<std::string_view, 3> kNames = {"Stopping", "Stopped", "Waking"};
+  return kNames.at(static_cast<size_t>(state));
 }
 
 std::string_view to_string(ConditionStatus status) {

@@ -69,6 +69,9 @@ Ordered spec_json(const RedisClusterSpec& spec) {
   if (!spec.pod_template.empty()) out["podTemplate"] = Ordered::parse(spec.pod_template);
   out["paused"] = spec.paused;
   if (spec.deletion_protection) out["deletionProtection"] = true;
+  if (spec.hibernate) out["hibernate"] = true;
+  if (spec.inherited_labels) out["podsInherit"]["labels"] = *spec.inherited_labels;
+  if (!spec.inherited_annotations.empty()) out["podsInherit"]["annotations"] = spec.inherited_annotations;
   write_access(spec, out);
   write_transfers(spec.transfers, out);
   out["local"] = Ordered::object();
@@ -172,6 +175,14 @@ Ordered status_json(const RedisClusterStatus& status) {
   put(out, "restarted", status.restarted);
   if (status.extra_replica) out["extraReplicaInShard"] = *status.extra_replica;
   if (status.pod_move) out["podMove"] = pod_move_json(*status.pod_move);
+  if (const auto& volumes = status.volumes) {
+    out["volumes"]["state"] = to_string(volumes->state);
+    put(out["volumes"], "size", volumes->size);
+    put(out["volumes"], "storageClassName", volumes->storage_class);
+  }
+  if (const auto& hibernation = status.hibernation) {
+    out["hibernation"] = {{"state", to_string(hibernation->state)}, {"since", time_text(hibernation->since)}};
+  }
   if (status.live) out["live"] = live_status_json(*status.live);
   write_transfers(status.transfers, out);
   for (const ShardLoss& loss : status.losses) out["losses"].push_back(loss_json(loss));
@@ -254,6 +265,8 @@ std::string to_json(const RedisCluster& cluster) {
   put(metadata, "uid", cluster.uid);
   put(metadata, "resourceVersion", cluster.version);
   metadata["generation"] = cluster.generation;
+  if (!cluster.annotations.empty()) metadata["annotations"] = cluster.annotations;
+  if (cluster.confirms_volume_change) metadata["annotations"][kReplaceVolumesAnnotation] = "true";
   if (!cluster.rebalance.empty()) metadata["annotations"][kRebalanceAnnotation] = cluster.rebalance;
   if (!cluster.restart.empty()) metadata["annotations"][kRestartAnnotation] = cluster.restart;
   if (!cluster.rotate_password.empty()) metadata["annotations"][kRotatePasswordAnnotation] = cluster.rotate_password;

@@ -12,7 +12,9 @@
 #include "node/base/types.h"
 #include "node/slots/slots.h"
 #include "operator/model/access.h"
+#include "operator/model/hibernation.h"
 #include "operator/model/instance.h"
+#include "operator/model/volume_change.h"
 
 namespace guccho::ops {
 
@@ -132,6 +134,10 @@ struct RedisClusterSpec {
   bool paused = false;       // the operator looks and reports, and changes nothing
   // No part of a revision.
   bool deletion_protection = false;
+  bool hibernate = false;
+  // spec.podsInherit: patterns for the names of the resource's labels and annotations.
+  std::optional<std::vector<std::string>> inherited_labels;  // none: all
+  std::vector<std::string> inherited_annotations;
   std::optional<TlsSpec> tls;
   std::optional<NodeTls> node_tls;
   std::vector<ListenerSpec> listeners;
@@ -144,7 +150,7 @@ struct RedisClusterSpec {
   friend bool operator==(const RedisClusterSpec&, const RedisClusterSpec&) = default;
 };
 
-enum class Phase { kInitializing, kReconciling, kReady, kDegraded, kFailed };
+enum class Phase { kInitializing, kReconciling, kReady, kDegraded, kFailed, kHibernated };
 std::string_view to_string(Phase phase);
 
 enum class ConditionStatus { kTrue, kFalse, kUnknown };
@@ -291,6 +297,8 @@ struct RedisClusterStatus {
   std::string restarted;       // the last value of RedisCluster::restart that was taken up
   std::optional<int> extra_replica;  // this shard has one more replica for a while, so that it never has one copy
   std::optional<PodMove> pod_move;
+  std::optional<VolumeChange> volumes;  // none: the nodes are no pods, or an older operator wrote the status
+  std::optional<Hibernation> hibernation;
   std::optional<LiveStatus> live;  // none: the nodes take no live settings
   TransfersStatus transfers;
   Tolerance tolerance;
@@ -318,7 +326,9 @@ struct RedisCluster {
   // The annotations guccho.io/rotate-password and rotate-authority: a new value asks for a new one.
   std::string rotate_password;
   std::string rotate_authority;
+  bool confirms_volume_change = false;  // the annotation guccho.io/replace-volumes is "true"
   std::map<std::string, std::string> labels;
+  std::map<std::string, std::string> annotations;  // those that spec.podsInherit selects
   RedisClusterSpec spec;
   RedisClusterStatus status;
 };
@@ -327,6 +337,10 @@ struct RedisCluster {
 // it changes their pods.
 inline bool spreads_pods(const RedisCluster& cluster) {
   return cluster.spec.placement.spread.value_or(cluster.status.spread);
+}
+
+inline bool replaces_volumes(const RedisClusterStatus& status) {
+  return status.volumes && status.volumes->state == VolumeChange::State::kReplacing;
 }
 
 // A name of all that a node process is started with apart from its place and addresses: equal text, no restart needed.

@@ -21,7 +21,7 @@ struct KnownRule {
   bool (*holds)(const json& self);
 };
 
-constexpr std::array<KnownRule, 14> kKnownRules = {{
+constexpr std::array<KnownRule, 15> kKnownRules = {{
     {"self.primaries * (1 + self.replicasPerPrimary) <= 1000",
      [](const json& self) {
        return self.at("primaries").get<int64_t>() * (1 + self.at("replicasPerPrimary").get<int64_t>()) <= 1000;
@@ -32,6 +32,13 @@ constexpr std::array<KnownRule, 14> kKnownRules = {{
        const auto replicas = self.at("replicasPerPrimary").get<int64_t>();
        return !self.contains("durability") || self.at("durability").at("acknowledge") != "replica" ||
               (replicas > 0 && self.at("primaries").get<int64_t>() + replicas > 2);
+     }},
+    {"!has(self.hibernate) || !self.hibernate || (self.persistence.mode != 'none' && "
+     "has(self.persistence.storage.size))",
+     [](const json& self) {
+       const json& persistence = self.at("persistence");
+       return !self.value("hibernate", false) ||
+              (persistence.at("mode") != "none" && persistence.at("storage").contains("size"));
      }},
     {"!has(self.linearizableReads) || !self.linearizableReads || self.acknowledge == 'replica'",
      [](const json& self) { return !self.value("linearizableReads", false) || self.at("acknowledge") == "replica"; }},

@@ -40,7 +40,13 @@ struct Draft {
   std::optional<std::string> rollout_waits;  // for what, in words
   bool batch_waits = false;                  // a batch of restarts waits for the failover of this plan
   std::map<NodeId, bool> maxmemory_lowered;  // of the nodes where that changes
-  // For the next status. These four begin as the last one has them.
+  std::optional<Hold> volumes_blocked;       // by something that a person must change
+  std::string volumes_wait;                  // for what, in words
+  std::optional<Hold> hibernation_blocked;   // by something that a person must change
+  std::string hibernation_waits;             // for what, in words
+  std::optional<VolumeChange> volumes;
+  // For the next status. These five begin as the last one has them.
+  std::optional<Hibernation> hibernation;
   std::optional<int> extra_replica;
   std::optional<PodMove> pod_move;
   std::vector<MoveOrder> move_orders;
@@ -109,6 +115,9 @@ inline constexpr Millis kDataLostShown = std::chrono::hours(24);
 
 // status.cc
 RedisClusterStatus make_status(const Picture& picture, const Draft& draft, UnixMillis now);
+// Gives the condition the time of its last change.
+Condition dated_condition(const RedisClusterStatus& memory, Condition condition, UnixMillis now);
+bool is_ownerless(const Picture& picture);
 // status_nodes.cc
 std::vector<NodeSummary> nodes_of(const Picture& picture, const Draft& draft, UnixMillis now);
 // The IDs that have left `nodes`, the newest first.

@@ -8,6 +8,8 @@
 
 #include "operator/plan/archive.h"
 #include "operator/plan/behaviours.h"
+#include "operator/plan/hibernation.h"
+#include "operator/plan/volumes.h"
 
 namespace guccho::ops {
 namespace {
@@ -31,6 +33,7 @@ std::optional<std::string> same_identity(const Picture& picture) {
 }
 
 Millis wait_for(const Plan& plan, const Picture& picture) {
+  if (plan.status.phase == Phase::kHibernated) return kWaitSettled;
   const bool stalled = plan.status.condition("Stalled")->status == ConditionStatus::kTrue;
   if (!plan.steps.empty() || (plan.status.phase != Phase::kReady && !stalled)) {
     return std::clamp<Millis>(kWaitPerNode * std::ssize(picture.members), kWaitBusy, kWaitGuarding);
@@ -47,6 +50,8 @@ Plan plan(const Observed& observed, const RedisCluster& desired, UnixMillis now)
   Draft draft;
   draft.extra_replica = desired.status.extra_replica;
   draft.pod_move = desired.status.pod_move;
+  draft.hibernation = desired.status.hibernation;
+  judge_volumes(picture, draft);
   if (const std::optional<Moves>& moves = desired.status.moves) {
     draft.move_orders = moves->orders;
     if (desired.status.observed_generation == desired.generation) draft.receivers = moves->receivers;
@@ -57,7 +62,7 @@ Plan plan(const Observed& observed, const RedisCluster& desired, UnixMillis now)
     draft.hold("Paused", "spec.paused is set: nothing is changed");
   } else if (const auto twice = same_identity(picture)) {
     draft.hold("SameIdentity", *twice);
-  } else {
+  } else if (!continue_hibernation(picture, draft, now)) {
     take_over(picture, draft, now);
     ensure_places(picture, draft);
     introduce(picture, draft);
@@ -70,14 +75,22 @@ Plan plan(const Observed& observed, const RedisCluster& desired, UnixMillis now)
     remove_empty_shards(picture, draft);
     leave_evicted(picture, draft);
     roll_out(picture, draft);
+    replace_volumes(picture, draft);
     spread_primaries(picture, draft);
     move_pods(picture, draft, now);
+    begin_hibernation(picture, draft, now);
+  }
+  Plan out;
+  if (is_hibernating(picture, draft)) {
+    out.status = hibernating_status(picture, draft, now);
+    out.steps = std::move(draft.steps);
+    out.wait = wait_for(out, picture);
+    return out;
   }
   for (const Trouble& trouble : observed.world.troubles) draft.hold(trouble.reason, trouble.message);
   if (const auto failing = failing_files(picture)) draft.hold(failing->name, failing->message);
   if (const auto seeds = unequal_hash_seeds(picture)) draft.hold(seeds->name, seeds->message);
   if (const auto clocks = unequal_clocks(picture)) draft.hold(clocks->name, clocks->message);
-  Plan out;
   out.status = make_status(picture, draft, now);
   out.news = news_of(picture, out.status);
   out.last_ends = last_ends_of(picture, out.status, now);
@@ -91,7 +104,8 @@ Plan plan(const Observed& observed, const RedisCluster& desired, UnixMillis now)
   out.steps = std::move(draft.steps);
   out.holds = std::move(draft.holds);
   for (const auto& blocked :
-       {draft.scale_in_blocked, draft.scale_out_blocked, draft.rebalance_blocked, draft.data_lost, draft.rollout_blocked}) {
+       {draft.scale_in_blocked, draft.scale_out_blocked, draft.rebalance_blocked, draft.data_lost, draft.rollout_blocked,
+        draft.volumes_blocked, draft.hibernation_blocked}) {
     if (blocked) out.holds.push_back(*blocked);
   }
   out.wait = draft.batch_waits ? kWaitFailover : wait_for(out, picture);

@@ -15,6 +15,7 @@
 #include "operator/plan/death.h"
 #include "operator/plan/handover.h"
 #include "operator/plan/incomplete.h"
+#include "operator/plan/volumes.h"
 #include "operator/plan/voters.h"
 
 namespace guccho::ops {
@@ -126,12 +127,8 @@ bool may_restart_from_files(const Picture& picture, const Member& primary) {
 // It starts with the wanted revision, so that the old node stays as it is until the new one has shown that it runs.
 void add_replica_for(const Picture& picture, int shard, const std::string& revision, Draft& draft) {
   const World& world = picture.observed.world;
-  const bool last_one_leaves =
-      picture.memory.extra_replica ||
-      std::ranges::any_of(picture.members, [](const Member& m) { return m.instance && !m.wanted; }) ||
-      std::ranges::count(world.left_storage, InstanceId{shard, picture.size}, &StorageInfo::place);
   const auto given = world.revisions.find(shard);
-  if (last_one_leaves) {
+  if (extra_replica_leaves(picture, shard)) {
     draft.rollout_waits = "a replica that is no longer needed leaves first";
   } else if (given != world.revisions.end() && given->second != revision && !is_partly(given->second, revision)) {
     draft.add(EnsureShard{shard, picture.size, revision});
@@ -144,6 +141,7 @@ void add_replica_for(const Picture& picture, int shard, const std::string& revis
 // The extra replica leaves once the shard's own nodes are renewed and have the data again.
 void release_extra_replica(const Picture& picture, const Rollout& rollout, Draft& draft) {
   if (!draft.extra_replica || (draft.pod_move && !draft.pod_move->over)) return;
+  if (volumes_need_extra_replica(picture, draft)) return;
   const int shard = *draft.extra_replica;
   const Member* extra = picture.at({shard, picture.size});
   const bool extra_serves = extra && picture.owns_slots(extra->id);
@@ -303,6 +301,16 @@ bool crashed_lately(const Picture& picture, const Member& member) {
   const NodeSummary* before = picture.remembered(member.id);
   if (!before || before->run != member.instance->incarnation) return true;
   return before->last_end && picture.observed.world.at - before->last_end->at < kWatched;
+}
+
+std::optional<std::string> unrest_of(const Picture& picture, const Draft& draft, const Member* candidate) {
+  return unrest(picture, rollout_of(picture), draft, candidate);
+}
+
+bool extra_replica_leaves(const Picture& picture, int shard) {
+  return picture.memory.extra_replica ||
+         std::ranges::any_of(picture.members, [](const Member& m) { return m.instance && !m.wanted; }) ||
+         std::ranges::count(picture.observed.world.left_storage, InstanceId{shard, picture.size}, &StorageInfo::place);
 }
 
 int present_size(const Picture& picture, int shard) {

@@ -24,6 +24,10 @@ Rollout rollout_of(const Picture& picture);
 bool runs_revision(const Member& member, const std::string& revision);
 // A node that crashed in a pod of the new revision may crash again, and must not be all that its shard has by then.
 bool crashed_lately(const Picture& picture, const Member& member);
+// Why no node may be ended now, in words. `candidate` may be null, and need not be well itself.
+std::optional<std::string> unrest_of(const Picture& picture, const Draft& draft, const Member* candidate);
+// An earlier extra replica, or its storage, must be gone before this shard gets one.
+bool extra_replica_leaves(const Picture& picture, int shard);
 // The size that a shard has now: a smaller one would be refused, a greater one is the part of ensure_places().
 int present_size(const Picture& picture, int shard);
 Restart restart_of(const Picture& picture, const Member& member, const std::string& revision, Restart::Why why);

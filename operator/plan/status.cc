@@ -7,9 +7,11 @@
 #include "operator/plan/archive.h"
 #include "operator/plan/behaviours.h"
 #include "operator/plan/canary.h"
+#include "operator/plan/hibernation.h"
 #include "operator/plan/incomplete.h"
 #include "operator/plan/standby.h"
 #include "operator/plan/transfers.h"
+#include "operator/plan/volumes.h"
 
 namespace guccho::ops {
 namespace {
@@ -19,14 +21,6 @@ using Reason = std::optional<Hold>;
 
 Hold make(std::string name, std::string message) {
   return {std::move(name), std::move(message)};
-}
-
-// Keeps the time of the last change, which is what a person wants to know.
-Condition dated(const RedisClusterStatus& memory, std::string type, ConditionStatus status, std::string reason,
-                std::string message, UnixMillis now) {
-  const Condition* before = memory.condition(type);
-  const UnixMillis since = before && before->status == status ? before->last_transition : now;
-  return {std::move(type), status, std::move(reason), std::move(message), since};
 }
 
 class StatusMaker {
@@ -40,13 +34,13 @@ class StatusMaker {
     out_.image = memory_.image;
     out_.selector = fmt::format("guccho.io/cluster={},guccho.io/role=primary", picture_.desired.key.name);
     out_.spread = memory_.spread;
-    const World& world = picture_.observed.world;
-    out_.ownerless = (world.has_pods && picture_.desired.spec.deletion_protection) ||
-                     (memory_.ownerless && (world.lacks_owners || !world.complete));
+    out_.ownerless = is_ownerless(picture_);
     put_proven_image();
     out_.restarted = picture_.restart_is_new() ? picture_.desired.restart : memory_.restarted;
     out_.extra_replica = draft_.extra_replica;
     out_.pod_move = draft_.pod_move;
+    out_.volumes = draft_.volumes;
+    out_.hibernation = draft_.hibernation;
     out_.live = picture_.observed.settings.status;
     out_.transfers = memory_.transfers;
     out_.transfers.archive = archive_of(picture_.desired, picture_.observed, now_);
@@ -85,6 +79,9 @@ class StatusMaker {
     out_.transfers.last_loss = last_loss_of(out_);
     put_revision();
     put_paused();
+    if (draft_.volumes_blocked) put("StorageUnchanged", true, *draft_.volumes_blocked);
+    if (draft_.hibernation_blocked) put("HibernationBlocked", true, *draft_.hibernation_blocked);
+    if (draft_.hibernation) put("Hibernated", false, make(std::string(to_string(draft_.hibernation->state)), ""));
     put_troubles();
     if (const auto failing = failing_files(picture_)) put("PersistenceFailing", true, *failing);
     if (const auto use = cross_slot_use(picture_)) put("CrossSlotCommands", true, *use);
@@ -102,13 +99,9 @@ class StatusMaker {
 
  private:
   void put(std::string type, bool is_true, const Hold& why) {
-    out_.conditions.push_back(dated(memory_, std::move(type),
-                                    is_true ? ConditionStatus::kTrue : ConditionStatus::kFalse, why.name, why.message,
-                                    now_));
+    put({std::move(type), is_true ? ConditionStatus::kTrue : ConditionStatus::kFalse, why.name, why.message});
   }
-  void put(Condition c) {
-    out_.conditions.push_back(dated(memory_, std::move(c.type), c.status, std::move(c.reason), std::move(c.message), now_));
-  }
+  void put(Condition condition) { out_.conditions.push_back(dated_condition(memory_, std::move(condition), now_)); }
   void put_hold(std::string type, const std::optional<Hold>& hold) {
     put(std::move(type), bool(hold), hold.value_or(make("NotBlocked", "")));
   }
@@ -177,6 +170,7 @@ Reason StatusMaker::is_degraded(const std::optional<std::string>& unformed) cons
 
 Reason StatusMaker::progressing(bool formed, const std::optional<std::string>& unformed) const {
   if (draft_.scaling) return draft_.scaling;
+  if (Reason waking = draft_.hibernation ? hibernation_progress(draft_) : std::nullopt) return waking;
   if (!draft_.steps.empty()) return make(std::string(name_of(draft_.steps[0])), picture_.words.step(draft_.steps[0]));
   if (!formed) return make("Forming", draft_.holds.empty() ? unformed.value_or("verifying") : draft_.holds[0].message);
   // Only the next plan goes on from a formation that was just seen to be complete.
@@ -199,6 +193,8 @@ Reason StatusMaker::progressing(bool formed, const std::optional<std::string>& u
   if (draft_.pod_move && !draft_.pod_move->over) {
     return make("MovingPod", picture_.words.place(draft_.pod_move->place) + " moves to another machine");
   }
+  if (Reason volumes = volume_progress(picture_, draft_)) return volumes;
+  if (Reason hibernation = hibernation_progress(draft_)) return hibernation;
   if (memory_.extra_replica && !draft_.rollout_blocked) {
     return make("ExtraReplica", fmt::format("shard {} has one more replica for a while", *memory_.extra_replica));
   }
@@ -221,12 +217,15 @@ void StatusMaker::put_proven_image() {
 void StatusMaker::put_failover() {
   Reason none;
   if (picture_.size == 1) none = make("NoReplicas", "no replicas are asked for");
+  // A node that has just started knows no voters yet.
+  int lead = 0;
   for (const Member& member : picture_.members) {
-    if (none || !member.answers() || !member.wanted || !picture_.any_slot_owned) continue;
-    if (!member.status->electorate.can_decide) {
-      none =
-          make("TooFewVoters", "fewer than three can vote: a replica takes over only by proof of its primary's death");
-    }
+    if (member.answers() && member.wanted) lead += member.status->electorate.can_decide ? 1 : -1;
+  }
+  const Condition* before = memory_.condition("NoAutomaticFailover");
+  const bool had_too_few = before == nullptr || before->status == ConditionStatus::kTrue;
+  if (!none && picture_.any_slot_owned && (lead < 0 || (lead == 0 && had_too_few))) {
+    none = make("TooFewVoters", "fewer than three can vote: a replica takes over only by proof of its primary's death");
   }
   put("NoAutomaticFailover", bool(none), none.value_or(make("CanVote", "a majority can elect a replica")));
 }
@@ -304,8 +303,10 @@ void StatusMaker::put_change(bool formed, const Reason& unwell, Reason progress)
   const Hold settled = make("Settled", "nothing is to be done");
   const Hold why = stall.value_or(open.value_or(pending.value_or(settled)));
   out_.conditions.insert(out_.conditions.begin() + 1,
-                         dated(memory_, "Progressing", progress ? ConditionStatus::kTrue : ConditionStatus::kFalse,
-                               progress.value_or(why).name, progress.value_or(why).message, now_));
+                         dated_condition(memory_,
+                                         {"Progressing", progress ? ConditionStatus::kTrue : ConditionStatus::kFalse,
+                                          progress.value_or(why).name, progress.value_or(why).message},
+                                         now_));
   put("Reconciling", open && !stall, why);
   put("Stalled", bool(stall), stall.value_or(make("NotStalled", "")));
   out_.phase = !formed ? Phase::kInitializing : unwell ? Phase::kDegraded : open || stall ? Phase::kReconciling : Phase::kReady;
@@ -381,6 +382,18 @@ std::optional<Hold> failing_files(const Picture& picture) {
     return Hold{"FilesNotWritten", fmt::format("{}: {}", member.str(), member.status->persistence_error)};
   }
   return std::nullopt;
+}
+
+Condition dated_condition(const RedisClusterStatus& memory, Condition condition, UnixMillis now) {
+  const Condition* before = memory.condition(condition.type);
+  condition.last_transition = before && before->status == condition.status ? before->last_transition : now;
+  return condition;
+}
+
+bool is_ownerless(const Picture& picture) {
+  const World& world = picture.observed.world;
+  return (world.has_pods && picture.desired.spec.deletion_protection) ||
+         (picture.memory.ownerless && (world.lacks_owners || !world.complete));
 }
 
 RedisClusterStatus make_status(const Picture& picture, const Draft& draft, UnixMillis now) {

@@ -66,13 +66,17 @@ std::optional<Hold> stall_at_once(const Picture& picture, const Draft& draft) {
        {draft.rollout_blocked, draft.scale_in_blocked, draft.scale_out_blocked, draft.rebalance_blocked}) {
     if (blocked && is_in(kDecisions, blocked->name)) return blocked;
   }
+  if (draft.volumes_blocked) return Hold{"StorageUnchanged", draft.volumes_blocked->message};
+  if (draft.hibernation_blocked) return Hold{"HibernationBlocked", draft.hibernation_blocked->message};
   for (const Hold& hold : draft.holds) {
     if (is_in(kDecisions, hold.name)) return hold;
   }
   if (!picture.desired.spec.paused) return std::nullopt;
   const bool other_size = std::ranges::any_of(
       picture.members, [](const Member& member) { return member.wanted != (member.instance != nullptr); });
-  if (picture.formed_before && !other_size && !picture.reshaping && rollout_of(picture).behind.empty())
+  const bool other_volumes = draft.volumes && draft.volumes->state == VolumeChange::State::kReplacing;
+  if (picture.formed_before && !other_size && !other_volumes && !picture.desired.spec.hibernate && !picture.reshaping &&
+      rollout_of(picture).behind.empty())
     return std::nullopt;
   return Hold{"Paused", "spec.paused keeps a change from being carried out"};
 }
@@ -82,7 +86,7 @@ std::optional<Hold> stall_at_once(const Picture& picture, const Draft& draft) {
 std::optional<Hold> stall_of(const Picture& picture, const Draft& draft, const RedisClusterStatus& status,
                              UnixMillis now) {
   if (auto stall = stall_at_once(picture, draft)) return stall;
-  if (makes_progress(picture, draft)) return std::nullopt;
+  if (makes_progress(picture, draft) || draft.hibernation) return std::nullopt;
   // Reconciling begins anew when a corrected spec ends a stall, so the pods of that spec get their time.
   const Condition* stalled = picture.memory.condition("Stalled");
   const bool still_stalled = stalled != nullptr && stalled->status == ConditionStatus::kTrue &&

@@ -52,6 +52,9 @@ struct Describe {
   std::string operator()(const ReleaseStorage& s) const {
     return fmt::format("release storage {}: {}", s.storage, s.evidence);
   }
+  std::string operator()(const ReplaceVolume& s) const { return "replace the volume of " + words(s.at); }
+  std::string operator()(const Hibernate& s) const { return fmt::format("hibernate shard {}", s.shard); }
+  std::string operator()(const Wake& s) const { return fmt::format("wake shard {}", s.shard); }
   std::string operator()(const Meet& s) const { return fmt::format("introduce {} to {}", words(s.peer), words(s.at)); }
   std::string operator()(const AssignSlots& s) const {
     return fmt::format("assign slots {} to {}", words(s.slots), words(s.at));
@@ -86,6 +89,9 @@ struct Name {
   std::string_view operator()(const Restart&) const { return "Restart"; }
   std::string_view operator()(const Resize&) const { return "Resize"; }
   std::string_view operator()(const ReleaseStorage&) const { return "ReleaseStorage"; }
+  std::string_view operator()(const ReplaceVolume&) const { return "ReplaceVolume"; }
+  std::string_view operator()(const Hibernate&) const { return "Hibernate"; }
+  std::string_view operator()(const Wake&) const { return "Wake"; }
   std::string_view operator()(const Meet&) const { return "Meet"; }
   std::string_view operator()(const AssignSlots&) const { return "AssignSlots"; }
   std::string_view operator()(const Replicate&) const { return "Replicate"; }
@@ -108,7 +114,7 @@ std::string_view name_of(const Step& step) {
 bool irreversible(const Step& step) {
   if (const auto* failover = std::get_if<Failover>(&step)) return failover->mode == FailoverMode::kTakeover;
   return std::holds_alternative<RemoveHighest>(step) || std::holds_alternative<RemoveShard>(step) ||
-         std::holds_alternative<ReleaseStorage>(step) ||
+         std::holds_alternative<ReleaseStorage>(step) || std::holds_alternative<ReplaceVolume>(step) ||
          std::holds_alternative<Forget>(step) || std::holds_alternative<AssignSlots>(step);
 }
 

@@ -66,6 +66,22 @@ struct ReleaseStorage {
   std::string evidence;
   friend bool operator==(const ReleaseStorage&, const ReleaseStorage&) = default;
 };
+// Ends a replica together with its volume. Its place gets a new node on a new volume.
+struct ReplaceVolume {
+  NodeAt at;
+  Incarnation incarnation;
+  std::string volume;  // empty: it has none yet
+  friend bool operator==(const ReplaceVolume&, const ReplaceVolume&) = default;
+};
+// Ends all processes of a shard in an orderly way. Their storage stays, and Wake brings the same places back.
+struct Hibernate {
+  int shard = 0;
+  friend bool operator==(const Hibernate&, const Hibernate&) = default;
+};
+struct Wake {
+  int shard = 0;
+  friend bool operator==(const Wake&, const Wake&) = default;
+};
 struct Meet {
   NodeAt at;
   NodeAt peer;
@@ -122,7 +138,7 @@ struct SetMaxmemory {
 };
 
 using Step = std::variant<EnsureShard, RemoveHighest, RemoveShard, Restart, ReleaseStorage, Meet, AssignSlots, Replicate,
-                          Failover, MoveSlots, Forget, SetMaxmemory, Steer, CancelMove, Resize>;
+                          Failover, MoveSlots, Forget, SetMaxmemory, Steer, CancelMove, Resize, ReplaceVolume, Hibernate, Wake>;
 
 // "assign slots 0-5460 to 0-0 (3f2a91c0)": one line with all that tells the step from others. wording.h has the words
 // for people.

@@ -54,6 +54,12 @@ struct StepWords {
                        : fmt::format("give {} the resources of the current spec, without a restart", name);
   }
   std::string operator()(const ReleaseStorage& s) const { return "delete storage: " + s.evidence; }
+  std::string operator()(const ReplaceVolume& s) const {
+    return fmt::format("give {} a new volume, since the other nodes of its shard have the keys",
+                       words.place(s.at.place));
+  }
+  std::string operator()(const Hibernate& s) const { return fmt::format("stop the pods of shard {}", s.shard); }
+  std::string operator()(const Wake& s) const { return fmt::format("start the pods of shard {}", s.shard); }
   std::string operator()(const Meet& s) const {
     return fmt::format("introduce {} to {}", words.place(s.peer.place), words.place(s.at.place));
   }

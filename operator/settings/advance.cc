@@ -70,6 +70,7 @@ void advance_directives(SettingsStep& step) {
   // Protected mode would refuse the clients that may still come without a password.
   if (step.next.live.open && value_of(directives, "protected-mode") == "no") wanted["protected-mode"] = "no";
   if (step.situation.cluster.status.transfers.awaits_data()) wanted["await-data"] = "yes";
+  if (step.situation.cluster.status.hibernation) wanted["cluster-replica-no-failover"] = "yes";
   // The same change of the spec may bring the nodes, or the release, that the mode needs.
   const bool can_acknowledge =
       directives.contains("acknowledge") || (step.situation.all_live && !step.situation.lacks_voters);

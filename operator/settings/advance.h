@@ -60,6 +60,10 @@ Result<FirstRecord> first_record(const Situation& situation, bool is_new);
 // The record for a lost one, from the settings that a node has. Authorities lack their keys, so they are replaced next.
 SettingsRecord recovered_record(config::LiveSettings live, const Situation& situation);
 
+// The record for a copy of a cluster. Its nodes trust no node of the original, and send no client to the original's
+// listeners. The clients' passwords and CA stay.
+Result<SettingsRecord> with_new_identity(SettingsRecord record, const ObjectKey& cluster, UnixMillis now);
+
 Millis grace_of(const RedisClusterSpec& spec);
 
 }  // namespace guccho::ops

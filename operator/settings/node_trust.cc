@@ -19,18 +19,32 @@ NodeTls wanted_node_tls(const SettingsStep& step) {
   return step.stored.closes_bus ? NodeTls::kBus : NodeTls::kNone;
 }
 
+Status replace_node_credentials(SettingsRecord& record, const ObjectKey& cluster, UnixMillis now) {
+  const Result<KeyPair> authority = make_authority("nodes of " + cluster.str(), now);
+  const Result<std::string> password = make_password();
+  if (!authority || !password) return std::unexpected(authority ? password.error() : authority.error());
+  record.node_authority = *authority;
+  record.node_password = *password;
+  return {};
+}
+
+// It lasts as long as its authority, so that the bus needs no operator.
+Status issue_node_certificate(SettingsRecord& record, UnixMillis now) {
+  const Result<KeyPair> pair =
+      make_certificate(record.node_authority, {.names = {config::kNodeServerName}, .days = kAuthorityDays}, now);
+  if (!pair) return std::unexpected(pair.error());
+  record.live.nodes.certificate = pair->certificate;
+  record.live.nodes.key = pair->key;
+  return {};
+}
+
 Status make_node_credentials(SettingsStep& step) {
   const std::string& rotate = step.situation.cluster.rotate_authority;
   const bool asked = !rotate.empty() && rotate != step.stored.rotated_authority;
   if (!asked && !ends_within(step.stored.node_authority.certificate, kRenewAuthorityWithDaysLeft, step.situation.now)) {
     return {};
   }
-  const Result<KeyPair> authority = make_authority("nodes of " + step.situation.cluster.key.str(), step.situation.now);
-  const Result<std::string> password = make_password();
-  if (!authority || !password) return std::unexpected(authority ? password.error() : authority.error());
-  step.next.node_authority = *authority;
-  step.next.node_password = *password;
-  return {};
+  return replace_node_credentials(step.next, step.situation.cluster.key, step.situation.now);
 }
 
 // Nodes first trust the new authority and password, then use them, and at last drop the old ones.
@@ -43,12 +57,7 @@ Status rotate_node_credentials(SettingsStep& step) {
   step.overlap("node-authority", live.nodes.authorities, {authority.certificate}, trusted && in_use, grace);
   step.overlap("node-password", live.node_passwords, {step.next.node_password}, trusted && in_use, grace);
   if (in_use || (!trusted && !live.nodes.certificate.empty())) return {};
-  // It lasts as long as its authority, so that the bus needs no operator.
-  const Result<KeyPair> pair =
-      make_certificate(authority, {.names = {config::kNodeServerName}, .days = kAuthorityDays}, step.situation.now);
-  if (!pair) return std::unexpected(pair.error());
-  live.nodes.certificate = pair->certificate;
-  live.nodes.key = pair->key;
+  if (Status issued = issue_node_certificate(step.next, step.situation.now); !issued) return issued;
   std::iter_swap(live.node_passwords.begin(), std::ranges::find(live.node_passwords, step.next.node_password));
   return {};
 }
@@ -61,6 +70,17 @@ BusTls next_bus_stage(const SettingsStep& step, bool closes) {
 }
 
 }  // namespace
+
+Result<SettingsRecord> with_new_identity(SettingsRecord record, const ObjectKey& cluster, UnixMillis now) {
+  Status made = replace_node_credentials(record, cluster, now);
+  if (made) made = issue_node_certificate(record, now);
+  if (!made) return std::unexpected(made.error());
+  record.live.nodes.authorities = {record.node_authority.certificate};
+  record.live.node_passwords = {record.node_password};
+  record.live.addresses.clear();
+  std::erase_if(record.timers, [](const auto& timer) { return timer.first.starts_with("node-"); });
+  return record;
+}
 
 Status advance_node_trust(SettingsStep& step) {
   if (Status made = make_node_credentials(step); !made) return made;

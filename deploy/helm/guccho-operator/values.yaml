@@ -39,6 +39,8 @@ podLabels: {}
 priorityClassName: ''
 
 rbac:
+  # false: an administrator has applied the operator's roles, so a namespace's admin can install the rest.
+  create: true
   # Reading machines tells that a lost pod certainly ended. Without it a shard of two nodes waits for a person then.
   nodes: true
   # Lets the roles admin and edit manage RedisClusters, and view read them.

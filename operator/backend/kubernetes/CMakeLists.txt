@@ -8,7 +8,8 @@ guccho_library(guccho_kubernetes_objects COLD
 if(GUCCHO_WITH_GRPC)
   guccho_library(guccho_operator_kubernetes COLD
     SOURCES
-      cluster_objects.cc config_check.cc copies.cc kubernetes_backend.cc platform.cc resizer.cc template_check.cc
+      cluster_objects.cc config_check.cc copies.cc foreign_selectors.cc hibernation.cc kubernetes_backend.cc platform.cc
+      resizer.cc template_check.cc upkeep/first_volumes.cc upkeep/home.cc
       settings_sources.cc trimming.cc user_secrets.cc
       upkeep/access.cc upkeep/live_settings.cc upkeep/protection.cc upkeep/users.cc
       upkeep/admin_certificates.cc upkeep/claims.cc upkeep/password.cc upkeep/revisions.cc upkeep/shard_pods.cc

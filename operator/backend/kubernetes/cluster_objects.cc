@@ -70,7 +70,7 @@ ClusterObjects objects_of(const Copies& copies, const RedisCluster& cluster) {
   out.budgets = labelled_in(copies.budgets(), cluster.key);
   out.policies = labelled_in(copies.policies(), cluster.key);
   out.users = copies.users(cluster.key);
-  out.claims_known = copies.claims_are_fresh().has_value();
+  out.claims_known = copies.claims_are_fresh(cluster.key).has_value();
   for (json& claim : copies.claims(cluster.key)) {
     const std::string name = object_name(claim);
     out.claims[name] = kube::object_of(std::move(claim));

@@ -22,6 +22,14 @@ constexpr std::chrono::seconds kUrgentRenewal{30};
 // The record of a cluster without a round for this long is dropped: it was deleted, or another operator leads.
 constexpr Millis kRecordKept = std::chrono::hours(1);
 
+kube::ReflectorOptions foreign_options(const kube::ResourceKind& kind, const std::vector<std::string>& namespaces) {
+  return {.kind = kind,
+          .namespaces = namespaces,
+          .labels = fmt::format("{}!={}", kManagedByLabel, kManager),
+          .trim = trimmed_to_selector,
+          .renewal = std::chrono::minutes(10)};
+}
+
 }  // namespace
 
 UnixMillis wall_clock() {
@@ -43,6 +51,8 @@ Copies::Copies(kube::Client& client, const std::vector<std::string>& namespaces,
       budgets_(client, options_for(kube::kDisruptionBudgets, namespaces)),
       claims_(client, options_for(kube::kClaims, namespaces)),
       policies_(client, options_for(kube::kNetworkPolicies, namespaces)),
+      foreign_services_(client, foreign_options(kube::kServices, namespaces)),
+      foreign_budgets_(client, foreign_options(kube::kDisruptionBudgets, namespaces)),
       users_(client, user_options(namespaces)),
       machines_(client, machine_options()),
       pods_(client, pod_options(namespaces)) {}
@@ -87,7 +97,7 @@ kube::ReflectorOptions Copies::user_options(const std::vector<std::string>& name
 }
 
 std::optional<std::vector<kube::Object>> Copies::users(const ObjectKey& cluster) const {
-  if (!users_.fresh()) return std::nullopt;
+  if (!users_.fresh(cluster.namespace_name)) return std::nullopt;
   std::vector<kube::Object> out = users_.list(cluster.namespace_name);
   std::erase_if(out, [&](const kube::Object& user) {
     return string_at(*user, {"spec", "clusterName"}) != cluster.name || is_being_deleted(*user);
@@ -134,9 +144,9 @@ std::shared_ptr<const Copies::Machines> Copies::machines() const {
   return snapshot_ = std::move(made);
 }
 
-Status Copies::fresh() const {
+Status Copies::fresh(const ObjectKey& cluster) const {
   for (const auto* copy : {&stateful_sets_, &pods_, &secrets_, &services_, &budgets_}) {
-    if (auto ok = copy->fresh(); !ok) return ok;
+    if (auto ok = copy->fresh(cluster.namespace_name); !ok) return ok;
   }
   return {};
 }
@@ -155,7 +165,7 @@ std::vector<json> Copies::claims(const ObjectKey& cluster) const {
 
 Objects Copies::objects(const RedisCluster& cluster) const {
   Objects out;
-  out.complete = fresh().has_value();
+  out.complete = fresh(cluster.key).has_value();
   for (const kube::Object& set : stateful_sets(cluster)) out.stateful_sets.push_back(*set);
   std::set<std::string> used_machines;
   for (const NodeSummary& node : cluster.status.nodes) used_machines.insert(node.machine);
@@ -165,7 +175,7 @@ Objects Copies::objects(const RedisCluster& cluster) const {
     out.pods.push_back(*pod);
     used_machines.insert(pod->at("spec").value("nodeName", ""));
   }
-  if (claims_.fresh()) out.claims = claims(cluster.key);
+  if (claims_are_fresh(cluster.key)) out.claims = claims(cluster.key);
   // One lock for both, so that each change of a Node is in the snapshot or wakes the cluster.
   const std::lock_guard lock(mutex_);
   ClusterRecord& record = record_of(cluster.key);
@@ -192,7 +202,7 @@ History Copies::history(const RedisCluster& cluster, const Objects& objects) {
   std::unique_lock lock(mutex_);
   const UnixMillis now = wall_clock();
   History& history = record_of(cluster.key).history;
-  if (pods_.fresh()) history.saw_all(existing_pods(cluster), now);
+  if (pods_.fresh(cluster.key.namespace_name)) history.saw_all(existing_pods(cluster), now);
   history.miss_pods_of(cluster, objects, now);
   for (const std::string& machine : history.machines_in_question()) {
     // Only the Lease of a Ready machine proves anything. A dead one would cost calls for a day.

@@ -20,8 +20,8 @@ class Copies {
   Copies(kube::Client& client, const std::vector<std::string>& namespaces,
          std::function<void(const ObjectKey&)> changed);
 
-  // An error when something may be missing here: then absence means nothing.
-  Status fresh() const;
+  // An error when something may be missing in this cluster's namespace: then absence means nothing.
+  Status fresh(const ObjectKey& cluster) const;
 
   // Those of this very RedisCluster, by its uid.
   std::vector<kube::Object> stateful_sets(const RedisCluster& cluster) const;
@@ -29,7 +29,7 @@ class Copies {
   // By name: a cluster takes over the claims that an earlier one of its name left.
   std::vector<json> claims(const ObjectKey& cluster) const;
   // Only a cluster with volumes needs the right to list claims.
-  Status claims_are_fresh() const { return claims_.fresh(); }
+  Status claims_are_fresh(const ObjectKey& cluster) const { return claims_.fresh(cluster.namespace_name); }
   // With what the cluster's status tells of pods that are gone.
   History history(const RedisCluster& cluster, const Objects& objects);
 
@@ -40,6 +40,9 @@ class Copies {
   const kube::Reflector& pods() const { return pods_; }
   // Only clusters that use these two need their CRD and the right to list them.
   const kube::Reflector& policies() const { return policies_; }
+  // Those that the operator did not make, with only their names and selectors.
+  const kube::Reflector& foreign_services() const { return foreign_services_; }
+  const kube::Reflector& foreign_budgets() const { return foreign_budgets_; }
   // The RedisUsers that name this cluster, ascending by name. Nothing: not known.
   std::optional<std::vector<kube::Object>> users(const ObjectKey& cluster) const;
 
@@ -80,6 +83,8 @@ class Copies {
   kube::Reflector budgets_;
   kube::Reflector claims_;
   kube::Reflector policies_;
+  kube::Reflector foreign_services_;
+  kube::Reflector foreign_budgets_;
   kube::Reflector users_;
   kube::Reflector machines_;
   kube::Reflector pods_;

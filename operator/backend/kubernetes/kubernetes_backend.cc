@@ -7,6 +7,8 @@
 
 #include "node/base/clock.h"
 #include "node/base/crc.h"
+#include "operator/backend/kubernetes/foreign_selectors.h"
+#include "operator/backend/kubernetes/hibernation.h"
 #include "operator/backend/kubernetes/json_path.h"
 #include "operator/backend/kubernetes/metadata.h"
 #include "operator/backend/kubernetes/naming.h"
@@ -41,6 +43,8 @@ constexpr Millis kDeletedClusterKept = std::chrono::minutes(10);
 struct PassInputs {
   RedisClusterSpec spec;
   std::map<std::string, std::string> labels;
+  std::map<std::string, std::string> annotations;
+  std::optional<VolumeChange> volumes;
   std::string revision;
   uint64_t nodes = 0;
   uint64_t objects = 0;
@@ -64,6 +68,10 @@ Answer failure_of(const Upkeep& upkeep) {
 
 Answer another_run_in(const ObjectKey& cluster, InstanceId place) {
   return Answer::conflict(fmt::format("another run is in pod {}", pod_name(cluster.name, place)));
+}
+
+Answer no_set_for(int shard) {
+  return Answer::conflict(fmt::format("shard {} has no StatefulSet", shard));
 }
 
 // A LimitRange, a podTemplate or a webhook may give the nodes what spec.resources lacks.
@@ -147,6 +155,8 @@ struct KubernetesBackend::Basis {
     resizer = {};
   }
 
+  kube::Object set_of(int shard) const { return shards.contains(shard) ? shards.at(shard) : nullptr; }
+
   Answer refuse(int shard, Trouble trouble) {
     refusals[shard] = {std::move(trouble), monotonic_now()};
     return Answer::refused(refusals[shard].trouble.message);
@@ -208,13 +218,13 @@ std::shared_ptr<KubernetesBackend::Basis> KubernetesBackend::basis_of(const Redi
 }
 
 Result<World> KubernetesBackend::observe(const RedisCluster& cluster, const CallContext& call) {
-  if (auto ok = copies_.fresh(); !ok) return std::unexpected(ok.error());
+  if (auto ok = copies_.fresh(cluster.key); !ok) return std::unexpected(ok.error());
   // The labelled objects first: a pod that is adopted in between is then in both.
   const ClusterObjects labelled = objects_of(copies_, cluster);
   Objects objects = copies_.objects(cluster);
   if (has_unadopted_pod(labelled, cluster)) objects.complete = false;
   if (objects.have_volumes() && !objects.claims) {
-    const Status fresh = copies_.claims_are_fresh();
+    const Status fresh = copies_.claims_are_fresh(cluster.key);
     return fail(fresh ? "the claims were not listed yet" : fresh.error().text);
   }
   const History history = copies_.history(cluster, objects);
@@ -231,10 +241,15 @@ Result<World> KubernetesBackend::observe(const RedisCluster& cluster, const Call
   basis->places.clear();
   for (const Instance& instance : world.instances) basis->places[instance.id] = instance.incarnation;
   world.troubles = basis->all_troubles(cluster, labelled, options_);
-  for (const auto& more :
-       {troubles_of_spec(cluster, objects.pods), troubles_of_storage(cluster.spec.persistence, objects.stateful_sets),
-        troubles_of(cluster, objects)}) {
+  for (const auto& more : {troubles_of_spec(cluster, objects.pods), troubles_of_storage(cluster, objects.stateful_sets),
+                           troubles_of(cluster, objects)}) {
     world.troubles.insert(world.troubles.end(), more.begin(), more.end());
+  }
+  if (!objects.pods.empty()) {
+    const std::string& name = cluster.key.namespace_name;
+    const auto selected = selected_by_others(cluster, objects.pods.front(), copies_.foreign_services().list(name),
+                                             copies_.foreign_budgets().list(name));
+    if (selected) world.troubles.push_back(*selected);
   }
   return world;
 }
@@ -251,9 +266,10 @@ Answer KubernetesBackend::accept_term(const RedisCluster& cluster, FencingTerm t
     if (seen > term.value)
       return Answer::fenced(fmt::format("StatefulSet {} was led by term {}", kube::key_of(*set).name, seen));
     if (seen == term.value) continue;
-    const json change = {{"metadata",
-                          {{"resourceVersion", kube::version_of(*set)},
-                           {"annotations", {{kTermAnnotation, std::to_string(term.value)}}}}}};
+    const json change = {
+        {"metadata",
+         {{"resourceVersion", kube::version_of(*set)},
+          {"annotations", {{kTermAnnotation, std::to_string(term.value)}, {kLeaseAnnotation, options_.lease}}}}}};
     if (auto done = client_.patch(kube::kStatefulSets, kube::key_of(*set), change, call); !done) {
       return kube::answer_of(done.error());
     }
@@ -262,14 +278,24 @@ Answer KubernetesBackend::accept_term(const RedisCluster& cluster, FencingTerm t
 }
 
 Answer KubernetesBackend::maintain(const RedisCluster& cluster, const CallContext& call) {
-  if (auto ok = copies_.fresh(); !ok) return Answer::unanswered(ok.error().text);
+  if (auto ok = copies_.fresh(cluster.key); !ok) return Answer::unanswered(ok.error().text);
   const std::shared_ptr<Basis> basis = basis_of(cluster);
   if (basis->memory.settings.unread) return Answer::unanswered("the live settings are not read yet");
   const ClusterObjects objects = objects_of(copies_, cluster);
+  // Two Leases count their terms apart, so the same term may be another operator's.
+  for (const auto& [shard, set] : objects.sets) {
+    const std::string& lease = string_at(*set, {"metadata", "annotations", kLeaseAnnotation});
+    const uint64_t term = basis->memory.term.value;
+    if (lease.empty() || lease == options_.lease || term == 0 || term_in(*set) != term) continue;
+    basis->memory.term = {};
+    return Answer::fenced(fmt::format("StatefulSet {} is led by the Lease {}", kube::key_of(*set).name, lease));
+  }
   const std::string& users_secret = cluster.spec.auth.secret_name;
   PassInputs inputs{
       .spec = cluster.spec,
       .labels = cluster.labels,
+      .annotations = cluster.annotations,
+      .volumes = cluster.status.volumes,
       .revision = basis->revision,
       .nodes = checksum_of_nodes(cluster.status),
       .objects = objects.fingerprint(),
@@ -342,6 +368,7 @@ Answer KubernetesBackend::ensure_shard(const RedisCluster& cluster, int shard, i
   const std::shared_ptr<Basis> basis = basis_of(cluster);
   const ClusterObjects objects = objects_of(copies_, cluster);
   Upkeep upkeep({client_, store_, user_secrets_, platform_, options_}, cluster, objects, basis->memory, call);
+  if (basis->memory.settings.unread) return Answer::conflict("the live settings are not read yet");
   if (const std::string missing = missing_secret(upkeep); !missing.empty()) return Answer::conflict(missing);
   if (const auto found = basis->shards.find(shard); found != basis->shards.end()) {
     const json& present = *found->second;
@@ -435,9 +462,9 @@ Answer KubernetesBackend::replace(Basis& basis, int shard, json changed, const C
 Answer KubernetesBackend::steer(const ObjectKey& cluster, int shard, const std::string& machine,
                                 const CallContext& call) {
   const std::shared_ptr<Basis> basis = basis_of(cluster);
-  const auto found = basis->shards.find(shard);
-  if (found == basis->shards.end()) return Answer::conflict(fmt::format("shard {} has no StatefulSet", shard));
-  json changed = *found->second;
+  const kube::Object set = basis->set_of(shard);
+  if (!set) return no_set_for(shard);
+  json changed = *set;
   steer_to(changed["spec"]["template"], machine);
   return replace(*basis, shard, std::move(changed), call);
 }
@@ -526,6 +553,34 @@ Answer KubernetesBackend::release_storage(const ObjectKey& cluster, const std::s
     if (run_name(incarnation_of(*pod)).uid == storage_id) return Answer::refused("a pod uses it");
   }
   return Answer::accepted();
+}
+
+// Kubernetes keeps the claim until its pod has ended. After the pod, the next one could take the old claim.
+Answer KubernetesBackend::replace_volume(const RedisCluster& cluster, InstanceId id, const Incarnation& incarnation,
+                                         const std::string& volume, const CallContext& call) {
+  const kube::Object pod = pod_of_run(cluster.key, id, incarnation);
+  if (!pod) return another_run_in(cluster.key, id);
+  if (Answer checked = check_restart(cluster.key, id, call); !checked.ok()) return checked;
+  if (!volume.empty()) {
+    const auto removed =
+        client_.remove(kube::kClaims, {cluster.key.namespace_name, claim_name_of(*pod)}, {.uid = volume}, call);
+    if (!removed) return kube::answer_of(removed.error());
+  }
+  const auto ended = client_.remove(kube::kPods, kube::key_of(*pod), {.uid = object_uid(*pod)}, call);
+  return ended ? Answer::accepted() : kube::answer_of(ended.error());
+}
+
+Answer KubernetesBackend::hibernate(const ObjectKey& cluster, int shard, const CallContext& call) {
+  const kube::Object set = basis_of(cluster)->set_of(shard);
+  if (!set) return no_set_for(shard);
+  std::vector<kube::Object> pods = copies_.pods().with_label(cluster.namespace_name, cluster.name);
+  std::erase_if(pods, [&](const kube::Object& pod) { return !number_after(object_name(*set), object_name(*pod)); });
+  return hibernate_set(client_, *set, pods, call);
+}
+
+Answer KubernetesBackend::wake(const ObjectKey& cluster, int shard, const CallContext& call) {
+  const kube::Object set = basis_of(cluster)->set_of(shard);
+  return set ? wake_set(client_, *set, call) : no_set_for(shard);
 }
 
 Answer KubernetesBackend::set_roles(const ObjectKey& cluster, const std::map<InstanceId, Role>& roles,

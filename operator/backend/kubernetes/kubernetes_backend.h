@@ -54,6 +54,10 @@ class KubernetesBackend final : public Backend {
   // Deletes a claim. An emptyDir goes with its pod.
   Answer release_storage(const ObjectKey& cluster, const std::string& storage_id, const std::string& evidence,
                          const CallContext& call) override;
+  Answer replace_volume(const RedisCluster& cluster, InstanceId id, const Incarnation& incarnation,
+                        const std::string& volume, const CallContext& call) override;
+  Answer hibernate(const ObjectKey& cluster, int shard, const CallContext& call) override;
+  Answer wake(const ObjectKey& cluster, int shard, const CallContext& call) override;
   Answer set_roles(const ObjectKey& cluster, const std::map<InstanceId, Role>& roles, const CallContext& call) override;
   void emit(const ObjectKey& cluster, const Event& event) override;
 

@@ -9,6 +9,7 @@
 
 #include "operator/backend/kubernetes/json_path.h"
 #include "operator/backend/kubernetes/naming.h"
+#include "operator/model/fields.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
@@ -99,16 +100,22 @@ bool has_cluster_labels(const json& object, const std::string& cluster_name) {
   return string_at(labels, {kClusterLabel}) == cluster_name && string_at(labels, {kManagedByLabel}) == kManager;
 }
 
+bool is_claim_reference(const json& owner) {
+  return string_at(owner, {"kind"}) == "PersistentVolumeClaim";
+}
+
 Ownership ownership_of(const json& object, const RedisCluster& cluster) {
   if (string_at(object, {"metadata", "annotations", kOwnerAnnotation}) == cluster.uid && !cluster.uid.empty()) {
     return Ownership::kOurs;
   }
   const json& owners = member_at(object, {"metadata", "ownerReferences"});
-  Ownership out =
-      owners.empty() && has_cluster_labels(object, cluster.key.name) ? Ownership::kOrphan : Ownership::kForeign;
+  const bool is_kept_by_claims = std::any_of(owners.begin(), owners.end(), is_claim_reference);
+  Ownership out = (owners.empty() || is_kept_by_claims) && has_cluster_labels(object, cluster.key.name)
+                      ? Ownership::kOrphan
+                      : Ownership::kForeign;
   for (const json& owner : owners) {
     if (string_at(owner, {"uid"}) == cluster.uid) return Ownership::kOurs;
-    if (string_at(owner, {"kind"}) == kKind && string_at(owner, {"name"}) == cluster.key.name) {
+    if (string_at(owner, {"kind"}) == kKind && string_at(owner, {"name"}) == cluster.key.name && !is_kept_by_claims) {
       out = Ownership::kEarlierOwner;
     }
   }
@@ -137,12 +144,25 @@ ExtraMetadata extra_metadata(const RedisCluster& cluster, const ExtraMetadata& o
   return out;
 }
 
+ExtraMetadata inherited_by_pods(const RedisCluster& cluster) {
+  ExtraMetadata out = extra_metadata(cluster, {.annotations = cluster.annotations});
+  if (const auto& patterns = cluster.spec.inherited_labels) {
+    std::erase_if(out.labels, [&](const auto& label) { return !matches_any(*patterns, label.first); });
+  }
+  std::erase_if(out.annotations, [](const auto& annotation) {
+    return !is_inherited(annotation.first) || in_domain(annotation.first, "kubectl.kubernetes.io");
+  });
+  return out;
+}
+
 ExtraMetadata extra_pod_metadata(const RedisCluster& cluster) {
-  ExtraMetadata out = extra_metadata(cluster);
-  if (out.labels.empty() || cluster.spec.pod_template.empty()) return out;
+  ExtraMetadata out = inherited_by_pods(cluster);
+  if (out == ExtraMetadata() || cluster.spec.pod_template.empty()) return out;
   const json pod = json::parse(cluster.spec.pod_template);
   const json& labels = member_at(pod, {"metadata", "labels"});
+  const json& annotations = member_at(pod, {"metadata", "annotations"});
   std::erase_if(out.labels, [&](const auto& label) { return labels.contains(label.first); });
+  std::erase_if(out.annotations, [&](const auto& annotation) { return annotations.contains(annotation.first); });
   return out;
 }
 

@@ -13,11 +13,12 @@ using nlohmann::json;
 
 enum class Ownership {
   kOurs,          // this very RedisCluster owns it, by a reference or by kOwnerAnnotation
-  kOrphan,        // it has this cluster's labels and no owner, as after a restore: it may be adopted
+  kOrphan,        // it has this cluster's labels and no owner but claims, as after a restore: it may be adopted
   kEarlierOwner,  // a deleted RedisCluster of this name owns it, so Kubernetes is deleting it
   kForeign,
 };
 Ownership ownership_of(const json& object, const RedisCluster& cluster);
+bool is_claim_reference(const json& owner);
 bool has_cluster_labels(const json& object, const std::string& cluster_name);
 // With spec.deletionProtection, replaces the owner reference to the cluster by kOwnerAnnotation. Kubernetes then has no
 // reason to delete the object. Returns whether that has changed the metadata.
@@ -26,7 +27,9 @@ bool hide_owner_if_protected(json& metadata, const RedisCluster& cluster);
 // The resource's labels and `own`, which wins. Leaves out labels by which a tool claims an object, and entries that
 // Kubernetes would refuse.
 ExtraMetadata extra_metadata(const RedisCluster& cluster, const ExtraMetadata& own = {});
-// The same for pods, without the labels that spec.podTemplate sets.
+// Those labels and the resource's annotations, as far as spec.podsInherit selects them.
+ExtraMetadata inherited_by_pods(const RedisCluster& cluster);
+// The same without the entries that spec.podTemplate sets.
 ExtraMetadata extra_pod_metadata(const RedisCluster& cluster);
 // Names the first entry of spec.service or spec.persistence.storage that Kubernetes would refuse.
 std::optional<Trouble> invalid_metadata(const RedisClusterSpec& spec);

@@ -30,6 +30,7 @@ inline constexpr const char* kPasswordForLabel = "guccho.io/password-for";
 inline constexpr const char* kRevisionAnnotation = "guccho.io/revision";  // of a pod and of a StatefulSet's template
 inline constexpr const char* kOwnerAnnotation = "guccho.io/owner";  // the RedisCluster's uid, where no reference has it
 inline constexpr const char* kTermAnnotation = "guccho.io/term";    // the greatest that led this StatefulSet
+inline constexpr const char* kLeaseAnnotation = "guccho.io/lease";  // the Lease that counts that term
 // Of a pod: the revision whose resources it has got in place, and "REVISION TIME" of a resize that has not ended.
 inline constexpr const char* kResizedAnnotation = "guccho.io/resized";
 inline constexpr const char* kResizingAnnotation = "guccho.io/resizing";
@@ -45,6 +46,9 @@ inline constexpr const char* kStorageAnnotation = "guccho.io/storage";
 inline constexpr const char* kRetriedAnnotation = "guccho.io/retried";
 // Of a template and its pods, by `kubectl rollout restart`.
 inline constexpr const char* kRestartedAtAnnotation = "kubectl.kubernetes.io/restartedAt";
+inline constexpr const char* kDefaultContainerAnnotation = "kubectl.kubernetes.io/default-container";
+// Of a StatefulSet without pods: how many it had before it hibernated.
+inline constexpr const char* kAwakeSizeAnnotation = "guccho.io/awake-size";
 
 // Follows the revision of a pod that was made from an edited template and cannot start.
 inline constexpr const char* kEditedSuffix = "-edited";

@@ -11,6 +11,7 @@
 #include "operator/backend/kubernetes/resizing.h"
 #include "operator/backend/kubernetes/volumes.h"
 #include "operator/model/print.h"
+#include "operator/model/render.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
@@ -132,6 +133,19 @@ Endpoints endpoints_of(const json& pod) {
   return out;
 }
 
+bool has_empty_dir(const json& pod) {
+  const json& volumes = part(pod, {"spec", "volumes"});
+  return volumes.is_array() && std::ranges::any_of(volumes, [](const json& volume) {
+           return text(volume, {"name"}) == "data" && !volume.contains("persistentVolumeClaim");
+         });
+}
+
+// The deletion of such a StatefulSet leaves its pods.
+bool is_being_orphaned(const json& set) {
+  const json& finalizers = part(set, {"metadata", "finalizers"});
+  return std::find(finalizers.begin(), finalizers.end(), "orphan") != finalizers.end();
+}
+
 class Reader {
  public:
   Reader(const RedisCluster& cluster, const Objects& objects, const History& history, UnixMillis now)
@@ -151,6 +165,8 @@ class Reader {
       const json& replicas = part(set, {"spec", "replicas"});
       for (int i = 0; replicas.is_number() && i < replicas.get<int>(); ++i) places[{*shard, i}] = nullptr;
       world.revisions[*shard] = text(set, {"spec", "template", "metadata", "annotations", kRevisionAnnotation});
+      if (has_outdated_claim_template(cluster_, set)) world.outdated_claim_templates.insert(*shard);
+      if (awake_size_of(set)) world.hibernated_shards.insert(*shard);
       const json& annotations = part(set, {"spec", "template", "metadata", "annotations"});
       restarted_at_[*shard] = text(annotations, {kRestartedAtAnnotation});
       if (annotations.contains(kSteerAnnotation)) world.steered[*shard] = text(annotations, {kSteerAnnotation});
@@ -160,6 +176,10 @@ class Reader {
     }
     for (const auto& [place, pod] : places)
       world.instances.push_back(pod ? running(place, *pod) : missing(place, world.revisions[place.shard]));
+    for (const Instance& instance : world.instances) {
+      if (instance.volume.empty() || instance.has_outdated_volume || !world.growing_volume.empty()) continue;
+      world.growing_volume = missing_growth(cluster_, *claim_at(instance.id));
+    }
     for (const NodeSummary& node : cluster_.status.nodes) {
       if (const auto evidence = end_of(node)) world.ended.push_back({node.id, node.run, *evidence, is_presumed(node)});
       const json* claim = claim_at(node.instance);
@@ -253,7 +273,8 @@ class Reader {
     return std::ranges::none_of(objects_.stateful_sets, [&](const json& set) {
       const json& replicas = part(set, {"spec", "replicas"});
       return text(set, {"metadata", "uid"}) == text(*owner, {"uid"}) && replicas.is_number() &&
-             place.ordinal < replicas.get<int>() && !part(set, {"metadata"}).contains("deletionTimestamp");
+             place.ordinal < replicas.get<int>() &&
+             (!part(set, {"metadata"}).contains("deletionTimestamp") || is_being_orphaned(set));
     });
   }
 
@@ -265,7 +286,13 @@ class Reader {
     out.life = life_of(pod, host, now_);
     out.revision = running_revision(pod);
     out.storage = {.id = text(pod, {"metadata", "uid"}), .place = place, .state = StorageState::kPresent, .size = 0};
-    if (const json* claim = has_volumes_ ? claim_at(place) : nullptr) out.volume = text(*claim, {"metadata", "uid"});
+    out.keeps_files = has_volumes_ && !has_empty_dir(pod);
+    out.has_outdated_volume = !out.keeps_files && !cluster_.spec.persistence.storage.size.empty();
+    if (const json* claim = out.keeps_files ? claim_at(place) : nullptr) {
+      out.volume = text(*claim, {"metadata", "uid"});
+      out.storage.size = static_cast<uint64_t>(quantity_millis(storage_asked_by(*claim).size) / 1000);
+      out.has_outdated_volume = is_outdated_claim(cluster_, *claim);
+    }
     out.endpoints = endpoints_of(pod);
     out.ready = text(condition(pod, "Ready"), {"status"}) == "True";
     if (host) {
@@ -278,7 +305,6 @@ class Reader {
     // Its node gets no signal, so it does not hand its role over by itself.
     out.evicting |= is_deleted && std::holds_alternative<UnknownLife>(out.life);
     out.incarnation = run_in(place, pod, out.boot);
-    out.keeps_files = has_volumes_;
     out.crash_loop = is_in_crash_loop(node_container(pod), now_);
     out.last_end = text(node_container(pod), {"lastState", "terminated", "reason"});
     if (out.last_end == "Unknown" || out.incarnation != incarnation_of(pod)) out.last_end = "MachineRestarted";
@@ -308,8 +334,8 @@ class Reader {
 
   std::optional<Evidence> end_of(const NodeSummary& node) const {
     const std::optional<Evidence> evidence = end_of_run(node);
-    if (!evidence || evidence == Evidence::kContainerTerminated || (node.volume.empty() && !has_volumes_))
-      return evidence;
+    const bool had_no_claim = node.volume.empty() && (!has_volumes_ || replaces_volumes(cluster_.status));
+    if (!evidence || evidence == Evidence::kContainerTerminated || had_no_claim) return evidence;
     const json* claim = claim_at(node.instance);
     const bool lost =
         objects_.claims && !node.volume.empty() && (!claim || text(*claim, {"metadata", "uid"}) != node.volume);
@@ -364,7 +390,17 @@ class Reader {
 }  // namespace
 
 bool Objects::have_volumes() const {
-  return std::ranges::any_of(stateful_sets, [](const json& set) { return !storage_of(set).size.empty(); });
+  // The pods count too, since a StatefulSet is gone for a moment when its claim template changes.
+  return std::ranges::any_of(stateful_sets, [](const json& set) { return !storage_of(set).size.empty(); }) ||
+         std::ranges::any_of(pods, mounts_its_claim);
+}
+
+std::optional<int> awake_size_of(const json& set) {
+  const std::string digits = text(set, {"metadata", "annotations", kAwakeSizeAnnotation});
+  if (digits.empty() || part(set, {"spec", "replicas"}) != 0) return std::nullopt;
+  int size = 0;
+  std::from_chars(digits.data(), digits.data() + digits.size(), size);
+  return std::clamp(size, 0, int{kSlotCount});
 }
 
 Incarnation incarnation_of(const json& pod) {

@@ -70,6 +70,9 @@ struct Objects {
 
 World world_of(const RedisCluster& cluster, const Objects& objects, const History& history, UnixMillis now);
 
+// The size that this StatefulSet had before it hibernated; nullopt: it is awake.
+std::optional<int> awake_size_of(const json& set);
+
 // What in the pods keeps the cluster from being as asked for, for the status: images that cannot be had, no machine
 // with room. And what keeps a machine from being drained: a shard's only copy on it.
 std::vector<Trouble> troubles_of(const RedisCluster& cluster, const Objects& objects);

@@ -13,6 +13,7 @@ struct KubernetesOptions {
   // false: spec.podTemplate may set labels and annotations only. With its spec, a resource can run any pod.
   bool allow_pod_template = true;
   std::string own_namespace = {};  // of the operator's pod; empty: it runs in none
+  std::string lease = {};          // namespace/name of the operator's Lease
   // How soon the operator asks again about a trouble whose end no watch tells, such as a quota.
   Millis recheck{10'000};
   // How long a pod may be missing before the operator asks the API server for the reason.

@@ -37,12 +37,17 @@ int grace_period(const RedisCluster& cluster) {
   return std::max(kShortestGracePeriod, shutdown + linger_seconds(cluster) + 5) + saving;
 }
 
-json environment() {
+json environment(const RedisCluster& cluster) {
   const auto field = [](const char* name, const char* path) {
     return json{{"name", name}, {"valueFrom", {{"fieldRef", {{"apiVersion", "v1"}, {"fieldPath", path}}}}}};
   };
-  return json::array(
+  json out = json::array(
       {field("POD_IP", "status.podIP"), field("POD_NAME", "metadata.name"), field("GUCCHO_INSTANCE", "metadata.uid")});
+  if (runs_at_least(cluster, kFirstSitedRelease)) {
+    out.push_back(field("POD_NAMESPACE", "metadata.namespace"));
+    out.push_back({{"name", "GUCCHO_SITE_FILE"}, {"value", fmt::format("{}/ca.crt", kSitePath)}});
+  }
+  return out;
 }
 
 json ports() {
@@ -78,10 +83,14 @@ json quantities(const ResourcesSpec& resources) {
 
 json container(const RedisCluster& cluster) {
   const RedisClusterSpec& spec = cluster.spec;
-  const std::string host_name = pod_host(cluster.key, "$(POD_NAME)");
+  // A pod may be restored into another namespace.
+  const bool has_site = runs_at_least(cluster, kFirstSitedRelease);
+  const std::string host_name =
+      pod_host(has_site ? ObjectKey{"$(POD_NAMESPACE)", cluster.key.name} : cluster.key, "$(POD_NAME)");
   json mounts = {mount("data", kDataPath, false), mount("config", kConfigPath, true), mount("auth", kAuthPath, true),
                  mount("admin", kAdminPath, true)};
   if (has_live_settings(cluster)) mounts.push_back(mount("live", kSettingsPath, true));
+  if (has_site) mounts.push_back(mount("site", kSitePath, true));
   return {
       {"name", "node"},
       {"image", spec.image.empty() ? cluster.status.image : spec.image},
@@ -90,7 +99,7 @@ json container(const RedisCluster& cluster) {
       {"args",
        {fmt::format("{}/{}", kConfigPath, kConfigFile), "--cluster-announce-ip", "$(POD_IP)",
         "--cluster-announce-hostname", host_name}},
-      {"env", environment()},
+      {"env", environment(cluster)},
       {"ports", ports()},
       {"resources", quantities(spec.resources)},
       // To kill a primary costs what only its memory holds, so that only one that is stuck for a minute is.
@@ -118,6 +127,10 @@ json volumes(const RedisCluster& cluster, const std::string& revision, PodUser u
     live["secret"]["items"].push_back({{"key", kSettingsFile}, {"path", kSettingsFile}});
     for (const char* file : kNodeTlsFiles) live["secret"]["items"].push_back({{"key", file}, {"path", file}});
     out.push_back(std::move(live));
+  }
+  if (runs_at_least(cluster, kFirstSitedRelease)) {
+    // Kubernetes puts its own CA into each namespace, and puts it back after a restore.
+    out.push_back({{"name", "site"}, {"configMap", {{"name", "kube-root-ca.crt"}, {"optional", true}}}});
   }
   if (cluster.spec.persistence.storage.size.empty())
     out.insert(out.begin(), json{{"name", "data"}, {"emptyDir", json::object()}});

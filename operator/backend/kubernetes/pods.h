@@ -15,6 +15,7 @@ inline constexpr const char* kConfigPath = "/etc/guccho/config";
 inline constexpr const char* kAuthPath = "/etc/guccho/auth";
 inline constexpr const char* kAdminPath = "/etc/guccho/admin";
 inline constexpr const char* kSettingsPath = "/etc/guccho/live";
+inline constexpr const char* kSitePath = "/etc/guccho/site";
 inline constexpr const char* kSettingsFile = "settings";
 // For guccho-cli: the nodes' certificate, its key and their authorities.
 inline constexpr std::array<const char*, 3> kNodeTlsFiles = {"node.crt", "node.key", "node-ca.crt"};

@@ -59,6 +59,9 @@ Directives own_directives(const RedisCluster& cluster) {
   line("cluster-port", std::to_string(kBusPort));
   line("metrics-port", std::to_string(kMetricsPort));
   line("health-port", std::to_string(kHealthPort));
+  // Its default place is on the volume, which may come back with another owner.
+  if (runs_at_least(cluster, kFirstSitedRelease) && !cluster.spec.config.contains("admin-socket"))
+    line("admin-socket", "");
   line("admin-port", std::to_string(kAdminPort));
   line("admin-tls-cert-file", fmt::format("{}/tls.crt", kAdminPath));
   line("admin-tls-key-file", fmt::format("{}/tls.key", kAdminPath));

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "operator/backend/kubernetes/json_path.h"
+#include "operator/backend/kubernetes/naming.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
@@ -53,10 +54,18 @@ json trimmed_pod(json pod) {
     }
   }
   for (const json& volume : member_at(whole, {"volumes"})) {
-    if (volume.contains("persistentVolumeClaim")) spec["volumes"].push_back(volume);
+    if (volume.contains("persistentVolumeClaim") || string_at(volume, {"name"}) == "data")
+      spec["volumes"].push_back(volume);
   }
   pod["spec"] = std::move(spec);
   return pod;
+}
+
+json trimmed_to_selector(const json& object) {
+  json out = {{"metadata", only_fields(member_at(object, {"metadata"}), {"name", "namespace"})},
+              {"spec", only_fields(member_at(object, {"spec"}), {"selector"})}};
+  out["metadata"]["labels"] = only_fields(member_at(object, {"metadata", "labels"}), {kManagedByLabel});
+  return out;
 }
 
 bool is_ready_node(const json& node) {

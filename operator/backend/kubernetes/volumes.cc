@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "operator/backend/kubernetes/json_path.h"
+#include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/pods.h"
 #include "operator/model/render.h"
 
@@ -44,27 +46,88 @@ StorageSpec storage_in_force(const StorageSpec& wanted, const json& stateful_set
   return storage;
 }
 
-std::vector<Trouble> troubles_of_storage(const PersistenceSpec& wanted, const std::vector<json>& stateful_sets) {
-  const StorageSpec made = stateful_sets.empty() ? wanted.storage : storage_of(stateful_sets.front());
-  if (made.size.empty() && !wanted.storage.size.empty()) {
-    return {{"PersistenceUnavailable", "MadeWithoutStorage",
-             "spec.persistence.storage: this cluster was made without it, and Kubernetes cannot add volumes to its "
-             "StatefulSets. Files end with their pod: make a new cluster with storage"}};
-  }
-  if (made.size.empty()) {
-    if (wanted.mode == PersistenceMode::kNone) return {};
-    return {{"PersistenceUnavailable", "NoStorage",
-             "spec.persistence.storage.size was not set when the cluster was made: files outlive a container, not its "
-             "pod"}};
-  }
-  if (is_larger(made.size, wanted.storage.size)) {
+StorageSpec storage_in_claim(const json& claim) {
+  return {.size = string_at(claim, {"spec", "resources", "requests", "storage"}),
+          .storage_class = string_at(claim, {"spec", "storageClassName"})};
+}
+
+StorageSpec storage_asked_by(const json& claim) {
+  const std::string& asked = string_at(claim, {"metadata", "annotations", kStorageAnnotation});
+  const size_t blank = asked.find(' ');
+  if (blank == asked.npos) return storage_in_claim(claim);
+  return {.size = asked.substr(0, blank), .storage_class = asked.substr(blank + 1)};
+}
+
+StorageSpec storage_asked_by_set(const json& set) {
+  const json& templates = member_at(set, {"spec", "volumeClaimTemplates"});
+  return templates.empty() ? StorageSpec() : storage_asked_by(templates.front());
+}
+
+std::string storage_text(const StorageSpec& storage) {
+  return storage.size + " " + storage.storage_class;
+}
+
+bool can_become(const StorageSpec& made, const StorageSpec& wanted) {
+  if (made.size.empty() || wanted.size.empty()) return made.size.empty() == wanted.size.empty();
+  return made.storage_class == wanted.storage_class && !is_larger(made.size, wanted.size);
+}
+
+bool is_outdated_claim(const RedisCluster& cluster, const json& claim) {
+  const StorageSpec& wanted = cluster.spec.persistence.storage;
+  if (wanted.size.empty()) return false;
+  // The operator may have ended between the deletion of a claim and that of its pod.
+  if (is_being_deleted(claim) && replaces_volumes(cluster.status)) return true;
+  const bool has_class = storage_in_claim(claim).storage_class == wanted.storage_class;
+  // A person made this claim, and may have chosen its size.
+  if (!member_at(claim, {"metadata", "annotations"}).contains(kStorageAnnotation))
+    return !has_class && !wanted.storage_class.empty();
+  const StorageSpec asked = storage_asked_by(claim);
+  return (!has_class && asked.storage_class != wanted.storage_class) || is_larger(asked.size, wanted.size);
+}
+
+bool has_outdated_claim_template(const RedisCluster& cluster, const json& set) {
+  const StorageSpec& wanted = cluster.spec.persistence.storage;
+  // The first volumes can be taken back until a node has one.
+  const bool may_have_none = replaces_volumes(cluster.status) &&
+                             std::ranges::all_of(cluster.status.nodes, &std::string::empty, &NodeSummary::volume);
+  return (!wanted.size.empty() || may_have_none) && !can_become(storage_asked_by_set(set), wanted);
+}
+
+std::string claim_name_of(const json& pod) {
+  return fmt::format("{}{}", kClaimPrefix, object_name(pod));
+}
+
+bool mounts_its_claim(const json& pod) {
+  const json& mounted = member_at(pod, {"spec", "volumes"});
+  return std::any_of(mounted.begin(), mounted.end(), [&](const json& volume) {
+    return string_at(volume, {"persistentVolumeClaim", "claimName"}) == claim_name_of(pod);
+  });
+}
+
+std::vector<Trouble> troubles_of_storage(const RedisCluster& cluster, const std::vector<json>& stateful_sets) {
+  const PersistenceSpec& wanted = cluster.spec.persistence;
+  if (!wanted.storage.size.empty()) return {};
+  for (const json& set : stateful_sets) {
+    const std::string made = storage_of(set).size;
+    if (made.empty() || has_outdated_claim_template(cluster, set)) continue;
     return {{"StorageUnchanged", "CannotShrink",
-             fmt::format("spec.persistence.storage.size: volumes only grow, and were made with {}", made.size)}};
+             fmt::format("spec.persistence.storage.size: volumes are not removed, and were made with {}", made)}};
   }
-  if (made.storage_class == wanted.storage.storage_class) return {};
-  return {{"StorageUnchanged", "ClassIsFixed",
-           fmt::format("spec.persistence.storage.storageClassName: the cluster was made with '{}' and keeps it",
-                       made.storage_class)}};
+  if (wanted.mode == PersistenceMode::kNone) return {};
+  return {{"PersistenceUnavailable", "NoStorage",
+           "spec.persistence.storage.size is not set: files outlive a container, not its pod"}};
+}
+
+std::string missing_growth(const RedisCluster& cluster, const json& claim) {
+  const std::string& wanted = cluster.spec.persistence.storage.size;
+  const std::string& capacity = string_at(claim, {"status", "capacity", "storage"});
+  if (capacity.empty() || !is_larger(wanted, capacity)) return "";
+  std::string text = fmt::format("claim {} has {} of {}", object_name(claim), capacity, wanted);
+  for (const json& condition : member_at(claim, {"status", "conditions"})) {
+    if (string_at(condition, {"type"}) == "FileSystemResizePending")
+      text += ", and may grow only when its pod restarts";
+  }
+  return text;
 }
 
 std::optional<json> ownership_patch(const RedisCluster& cluster, const json& claim) {
@@ -91,7 +154,7 @@ std::optional<json> ownership_patch(const RedisCluster& cluster, const json& cla
 std::optional<json> growth_patch(const RedisCluster& cluster, const json& claim) {
   const std::string& size = cluster.spec.persistence.storage.size;
   const bool bound = claim.value("status", json::object()).value("phase", "") == "Bound";
-  if (!bound || !is_larger(size, requested_size(claim))) return std::nullopt;
+  if (!bound || is_outdated_claim(cluster, claim) || !is_larger(size, requested_size(claim))) return std::nullopt;
   json patch = patch_of(claim);
   patch["spec"]["resources"]["requests"]["storage"] = size;
   return patch;

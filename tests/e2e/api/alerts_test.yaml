@@ -571,3 +571,13 @@ tests:
             exp_annotations:
               summary: 'web/a stays incomplete: IndexMissing'
               description: See `kubectl -n web describe rdc shop`.
+  - interval: 1m
+    input_series:
+      - {series: 'guccho_cluster_instances_ready{namespace="web", cluster="shop"}', values: '0x20'}
+      - {series: 'guccho_cluster_shards{namespace="web", cluster="shop"}', values: '3x20'}
+      - {series: 'guccho_cluster_condition{namespace="web", cluster="shop", condition="Hibernated"}', values: '1x10 0x10'}
+      - {series: 'guccho_cluster_condition{namespace="web", cluster="shop", condition="Ready"}', values: '_x11 0x9'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: GucchoAllPodsDown}
+      - {eval_time: 19m, alertname: GucchoAllPodsDown}
+      - {eval_time: 19m, alertname: GucchoClusterNotReady}

@@ -15,7 +15,8 @@ EVERYTHING = "metrics.podMonitor.enabled=true,metrics.prometheusRule.enabled=tru
 THRESHOLD = re.compile(r"\s(?:==|!=|>=|<=|>|<)\s[\d.]+(?:\s\*\s[\d.]+)*")
 # Matchers on a state that a healthy cluster is not in, and on conditions that a status may leave out while they are False.
 STATE = re.compile(r'\b(reason|status|maxmemory_policy|slave_state|'
-                   r'condition(?=="(?:Reconciling|Stalled|DrainBlocked|ForeignKeys|CopySetAside|ClockSkew|BackupFailing)"))'
+                   r'condition(?=="(?:Reconciling|Stalled|DrainBlocked|ForeignKeys|CopySetAside|ClockSkew|BackupFailing|'
+                   r'Hibernated)"))'
                    r'(?:=~|!=|=)"[^"]*"')
 SELECTOR = re.compile(r"(?<![:\w])(?:(?:guccho|redis)_\w+|up(?={))(?:{[^}]*})?")
 

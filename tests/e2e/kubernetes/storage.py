@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Gives claims of the storage class `local` their volumes, as a cloud does. A volume is a folder of a node.
+"""Gives claims of the storage classes `local` and `local-too` their volumes, as a cloud does. A volume is a folder of a node.
 
 It runs in the box of a cluster: storage.py KUBECONFIG NODES, where NODES has a folder for each node. A claim may grow:
 the new size is noted, since a folder has none. A volume goes with its claim, unless its policy says Retain.
@@ -29,6 +29,7 @@ CLASS = {
     "provisioner": PROVISIONER, "volumeBindingMode": "WaitForFirstConsumer", "allowVolumeExpansion": True,
     "reclaimPolicy": "Delete",
 }
+OTHER_CLASS = {**CLASS, "metadata": {"name": "local-too"}}
 
 
 class Api:
@@ -65,7 +66,7 @@ class Storage:
         found = self._api.call("GET", "/api/v1/persistentvolumes")["items"]
         volumes = {volume["metadata"]["name"]: volume for volume in found}
         for claim in self._api.call("GET", "/api/v1/persistentvolumeclaims")["items"]:
-            if claim["spec"].get("storageClassName") != CLASS_NAME or "deletionTimestamp" in claim["metadata"]:
+            if claim["spec"].get("storageClassName") not in (CLASS_NAME, "local-too") or "deletionTimestamp" in claim["metadata"]:
                 continue
             name = f"pvc-{claim['metadata']['uid']}"
             if name not in volumes:
@@ -114,7 +115,8 @@ class Storage:
 def main() -> None:
     kubeconfig, nodes = map(Path, sys.argv[1:])
     api = Api(kubeconfig)
-    api.call("POST", "/apis/storage.k8s.io/v1/storageclasses", CLASS)
+    for each in (CLASS, OTHER_CLASS):
+        api.call("POST", "/apis/storage.k8s.io/v1/storageclasses", each)
     storage = Storage(api, nodes)
     while True:
         try:

@@ -11,7 +11,7 @@ import random
 import ssl
 import subprocess
 import tempfile
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -79,7 +79,8 @@ class Loopback(contextlib.ExitStack):
         self.callback(process.kill)
         return process
 
-    def start_operator(self, program: str = f"{BINARIES}/guccho-operator", **environment: str) -> subprocess.Popen[bytes]:
+    def start_operator(self, program: str = f"{BINARIES}/guccho-operator", flags: Sequence[str] = (),
+                       **environment: str) -> subprocess.Popen[bytes]:
         """It has the rights that the chart gives it."""
         granted = self.call("POST", f"/api/v1/namespaces/{SYSTEM}/serviceaccounts/{ACCOUNT}/token",
                             {"spec": {"expirationSeconds": 86400}})
@@ -88,7 +89,7 @@ class Loopback(contextlib.ExitStack):
                                           "users": [{"name": "admin", "user": {"token": granted["status"]["token"]}}]}))
         metrics, health = ports.take(2)
         return self._spawn([program, "--backend=kubernetes", f"--kubeconfig={kubeconfig}", f"--lease-namespace={SYSTEM}",
-                            "--node-image=guccho:loopback", f"--metrics-port={metrics}", f"--health-port={health}"],
+                            "--node-image=guccho:loopback", f"--metrics-port={metrics}", f"--health-port={health}", *flags],
                            self.folder / "operator.log", environment)
 
     def operator_log(self) -> str:
@@ -145,7 +146,7 @@ class Loopback(contextlib.ExitStack):
             """With this pod's folders and address in place of the container's."""
             for word, meaning in words.items():
                 text = text.replace(f" {word}", f" {meaning}")
-            return text
+            return text.replace("$(POD_NAMESPACE)", "default")
 
         for volume in pod["spec"]["volumes"]:
             (home / volume["name"]).mkdir(parents=True)

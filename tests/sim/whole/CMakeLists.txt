@@ -1,6 +1,7 @@
 # The operator over simulated nodes: the fake world, which the operator's unit tests use too, and the program whole_sim.
 guccho_library(guccho_fake_world COLD
-  SOURCES fake_leaders.cc fake_pods.cc fake_resize.cc fake_settings.cc fake_world.cc sim_node.cc sim_nodes.cc status_reader.cc
+  SOURCES fake_leaders.cc fake_pods.cc fake_resize.cc fake_settings.cc fake_volumes.cc fake_world.cc sim_node.cc sim_nodes.cc
+          status_reader.cc
   DEPS guccho_operator_backend guccho_admin_orders guccho_sim)
 if(GUCCHO_SANITIZE)
   set_target_properties(guccho_fake_world PROPERTIES EXCLUDE_FROM_ALL ON)  # see operator_tests
@@ -42,6 +43,7 @@ guccho_run(whole_sweeps whole-sim COMMAND whole_sim --sweep --seeds 1..4 --share
 guccho_run(whole_quota whole-sim COMMAND whole_sim --change resize --fault quota --seeds 2..4 --share 4 --jobs 2)
 guccho_run(whole_quota_each_change whole-sim COMMAND whole_sim --fault quota --seed 1 --share 4 --jobs 2)
 guccho_run(whole_never_starts whole-sim COMMAND whole_sim --fault never-starts --seed 1 --share 4 --jobs 2)
+guccho_run(whole_missing_class whole-sim COMMAND whole_sim --change class --fault missing-class --seeds 1..2 --share 4 --jobs 2)
 # Nodes of 0.3.0 take other paths through the present code, since they have no timeline histories.
 guccho_seeds(whole_older_seeds whole-sim 1 200 COMMAND whole_sim --older-release)
 foreach(change upgrade way-back)

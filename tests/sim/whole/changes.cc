@@ -9,6 +9,7 @@ namespace guccho::ops {
 namespace {
 
 constexpr uint64_t kFirstMemoryLimit = uint64_t{128} << 20;
+constexpr const char* kVolumeSize = "10Gi";
 
 void scale_out(OperatedCluster& cluster) {
   cluster.edit([](RedisClusterSpec& spec) { ++spec.primaries; });
@@ -53,6 +54,19 @@ void switch_release(OperatedCluster& cluster) {
   });
 }
 
+void change_class(OperatedCluster& cluster) {
+  cluster.edit([](RedisClusterSpec& spec) {
+    StorageSpec& storage = spec.persistence.storage;
+    storage = {.size = kVolumeSize, .storage_class = storage.storage_class == "fast" ? "slow" : "fast"};
+  });
+}
+
+// The API server refuses the field for a cluster without volumes. OperatedCluster wakes the cluster again.
+void hibernate(OperatedCluster& cluster) {
+  if (cluster.spec().persistence.mode == PersistenceMode::kNone || !cluster.world.pods) return;
+  cluster.edit([](RedisClusterSpec& spec) { spec.hibernate = true; });
+}
+
 constexpr Change kChanges[] = {
     {.name = "scale-out", .apply = scale_out, .prepare = [](Setup& setup) { --setup.primaries; }},
     {.name = "scale-in", .apply = scale_in},
@@ -69,6 +83,20 @@ constexpr Change kChanges[] = {
      .leaves_one_node = true},
     {.name = "rollout", .apply = roll_out, .prepare = [](Setup& setup) { --setup.primaries; }},
     {.name = "resize", .apply = resize, .prepare = [](Setup& setup) { setup.has_pods = true; }},
+    {.name = "class",
+     .apply = change_class,
+     .prepare =
+         [](Setup& setup) {
+           setup.has_pods = true;
+           --setup.primaries;
+         }},
+    {.name = "hibernate",
+     .apply = hibernate,
+     .prepare =
+         [](Setup& setup) {
+           setup.has_pods = true;
+           if (setup.persistence == sim::Persistence::kNone) setup.persistence = sim::Persistence::kSnapshot;
+         }},
     {.name = "lost-node", .apply = lose_primary},
     {.name = "upgrade",
      .apply = switch_release,
@@ -105,6 +133,8 @@ void create_cluster(OperatedCluster& cluster, const Setup& setup) {
                                                                         : PersistenceMode::kLog;
   if (setup.persistence == Persistence::kAlways) spec.config["appendfsync"] = "always";
   spec.resources.limits.memory = std::to_string(kFirstMemoryLimit);
+  if (setup.persistence != Persistence::kNone)
+    spec.persistence.storage = {.size = kVolumeSize, .storage_class = "slow"};
   cluster.world.put_resource(resource);
   cluster.world.sources.users.emplace();
   if (setup.has_pods) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 #include "tests/sim/whole/fake_world.h"
 
@@ -36,13 +37,13 @@ bool FakeWorld::schedule(Place& place) {
     place.resize_refusal.clear();
     instance.absent = instance.crash_loop = instance.restart_asked = false;
     place.made_as = instance.revision = place.revision;
-    instance.keeps_files = pods->claims;
     instance.incarnation = Incarnation{fmt::format("pending-{}/0", ++starts_)};
     instance.life = Pending{"Unschedulable"};
     instance.host_name.clear();
     move_ports(instance.id);
   }
   if (!instance.host_name.empty()) return true;
+  if (!bind_claim(place)) return false;
   const std::string machine = place.bound_to.empty() ? machine_for(instance.id) : place.bound_to;
   if (pods->unschedulable.contains(place.made_as) || !pods->machines.contains(machine)) return false;
   instance.host_name = machine;
@@ -54,7 +55,11 @@ void FakeWorld::end_pod(Place& place) {
   end(place, "deleted");
   if (never_ran) place.instance.life = Pending{"its pod is not there yet"};
   place.instance.absent = true;
-  if (!pods->claims) forget_volume(place.instance.id);
+  if (std::exchange(place.is_claim_deleted, false) || !place.instance.keeps_files) {
+    forget_volume(place.instance.id);
+    claims_.erase(place.instance.id);
+    place.bound_to.clear();
+  }
 }
 
 void FakeWorld::delete_pod(InstanceId place) {

@@ -78,7 +78,7 @@ void FakeWorld::terminate(Place& place, Ending ending) {
 bool FakeWorld::finish_ending(Place& place) {
   const bool is_removed = std::exchange(place.ending, Ending::kNone) == Ending::kRemoval;
   pods ? end_pod(place) : end(place, is_removed ? "removed" : "restarted");
-  if (is_removed && (!pods || pods->claims)) left_.push_back(place.instance.storage);
+  if (is_removed && (!pods || place.instance.keeps_files)) left_.push_back(place.instance.storage);
   return is_removed;
 }
 
@@ -176,6 +176,10 @@ World FakeWorld::look() const {
   world.has_pods = true;
   world.open_machines.assign(pods->machines.begin(), pods->machines.end());
   world.steered = steered_;
+  for (const auto& [shard, former] : hibernated_) {
+    world.hibernated_shards.insert(shard);
+    world.revisions[shard] = former.second;
+  }
   for (const StorageInfo& left : left_) world.unused_claims.push_back(left.place);
   return world;
 }
@@ -200,6 +204,7 @@ Result<World> FakeWorld::observe(const RedisCluster& cluster, const CallContext&
   if (dead() || faults.observe_fails) return fail("the world does not answer");
   World world = faults.stale && before_ ? *before_ : look();
   if (pods) world.memory_limit = memory_limit_of(cluster);
+  if (pods) add_volumes(world, cluster);
   for (Instance& instance : world.instances) {
     if (pods && has_place(instance.id)) instance.resizing = resizing_of(places_.at(instance.id), cluster);
     if (faults.unknown.contains(instance.id)) instance.life = UnknownLife{now()};
@@ -220,14 +225,35 @@ Answer FakeWorld::accept_term(const RedisCluster&, FencingTerm term, const CallC
   return Answer::accepted();
 }
 
-Answer FakeWorld::maintain(const RedisCluster&, const CallContext&) {
+Answer FakeWorld::maintain(const RedisCluster& cluster, const CallContext&) {
   if (dead()) return Answer::unanswered("this operator is dead");
-  return seat().sent < world_term_ ? Answer::fenced("the world is led by another") : show_settings();
+  if (seat().sent < world_term_) return Answer::fenced("the world is led by another");
+  const Answer shown_now = show_settings();
+  return shown_now.ok() ? keep_claim_templates(cluster) : shown_now;
 }
 
 int FakeWorld::size_of(int shard) const {
   return static_cast<int>(
       std::ranges::count_if(places_, [&](const auto& entry) { return entry.first.shard == shard; }));
+}
+
+void FakeWorld::add_places(const ObjectKey& cluster, int shard, int size, const std::string& revision) {
+  for (int ordinal = 0; ordinal < size; ++ordinal) {
+    const InstanceId id{shard, ordinal};
+    const auto [it, fresh] = places_.try_emplace(id);
+    Place& place = it->second;
+    place.revision = revision;
+    if (!fresh) continue;
+    const std::string storage = cluster.name + "/" + id.str();
+    place.instance.id = id;
+    place.instance.life = Pending{"its supervisor is starting"};
+    place.instance.absent = pods.has_value();
+    place.instance.keeps_files = !pods || pods->claims;
+    place.instance.storage = {.id = storage, .place = id, .state = StorageState::kPresent};
+    place.instance.endpoints = {.admin = "fake:" + id.str()};
+    move_ports(id);
+    std::erase_if(left_, [&](const StorageInfo& left) { return left.id == storage; });
+  }
 }
 
 Answer FakeWorld::ensure_shard(const RedisCluster& cluster, int shard, int size, const std::string& revision,
@@ -239,21 +265,8 @@ Answer FakeWorld::ensure_shard(const RedisCluster& cluster, int shard, int size,
   return perform(fmt::format("ensure_shard {} {}", shard, size), [&] {
     if (size < size_of(shard)) return Answer::refused(fmt::format("shard {} has {} places", shard, size_of(shard)));
     templates_.try_emplace(revision, cluster);
-    for (int ordinal = 0; ordinal < size; ++ordinal) {
-      const InstanceId id{shard, ordinal};
-      const auto [it, fresh] = places_.try_emplace(id);
-      Place& place = it->second;
-      place.revision = revision;
-      if (!fresh) continue;
-      const std::string storage = cluster.key.name + "/" + id.str();
-      place.instance.id = id;
-      place.instance.life = Pending{"its supervisor is starting"};
-      place.instance.absent = pods.has_value();
-      place.instance.storage = {.id = storage, .place = id, .state = StorageState::kPresent};
-      place.instance.endpoints = {.admin = "fake:" + id.str()};
-      move_ports(id);
-      std::erase_if(left_, [&](const StorageInfo& left) { return left.id == storage; });
-    }
+    if (size_of(shard) == 0) claim_templates_[shard] = cluster.spec.persistence.storage;
+    add_places(cluster.key, shard, size, revision);
     return Answer::accepted();
   });
 }
@@ -316,6 +329,7 @@ Answer FakeWorld::release_storage(const ObjectKey&, const std::string& storage_i
     const auto left = std::ranges::find(left_, storage_id, &StorageInfo::id);
     if (left == left_.end()) return Answer::accepted();
     nodes_.mount(left->place, {});
+    claims_.erase(left->place);
     left_.erase(left);
     return Answer::accepted();
   });

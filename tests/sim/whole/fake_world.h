@@ -74,6 +74,7 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
     std::set<std::string> unschedulable;  // revisions whose pods stay Pending
     std::set<std::string> refused;      // revisions whose pods are not made, as under a quota
     std::set<std::string> short_lived;  // revisions whose nodes answer and are then killed, again and again
+    std::set<std::string> missing_classes;  // pods with such a claim stay Pending
     uint64_t memory_quota = 0;          // for the sum of the pods' limits; 0: none
     Millis linger{0};                   // a terminating node serves on for so long
   };
@@ -86,6 +87,13 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   void lose_machine(const std::string& machine);
   const Instance& instance(InstanceId place) const { return places_.at(place).instance; }
   Answer steer(const ObjectKey& cluster, int shard, const std::string& machine, const CallContext& call) override;
+
+  // fake_volumes.cc: claims and hibernation.
+  Answer replace_volume(const RedisCluster& cluster, InstanceId id, const Incarnation& incarnation,
+                        const std::string& volume, const CallContext& call) override;
+  Answer hibernate(const ObjectKey& cluster, int shard, const CallContext& call) override;
+  Answer wake(const ObjectKey& cluster, int shard, const CallContext& call) override;
+  const std::map<InstanceId, StorageSpec>& claims() const { return claims_; }
 
   // fake_resize.cc: a pod's memory limit grows in place.
   Answer resize(const RedisCluster& cluster, InstanceId id, const Incarnation& incarnation, const CallContext& call) override;
@@ -204,6 +212,7 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
     uint64_t memory_limit = 0;  // of its pod
     std::optional<UnixMillis> resize_began;
     std::string resize_refusal;
+    bool is_claim_deleted = false;  // the claim goes with this pod
   };
 
   // Runs `act` unless a fault is due, and decides what the caller hears of it.
@@ -225,6 +234,11 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   bool schedule(Place& place);
   std::string machine_for(InstanceId place) const;
   void end_pod(Place& place);
+  void add_places(const ObjectKey& cluster, int shard, int size, const std::string& revision);
+  void add_volumes(World& world, const RedisCluster& cluster) const;
+  Answer keep_claim_templates(const RedisCluster& cluster);
+  // False: the claim gets no volume.
+  bool bind_claim(Place& place);
   bool fits_quota(const Place& place, uint64_t memory_limit) const;
   Resizing resizing_of(const Place& place, const RedisCluster& cluster) const;
   InstanceId place_of(const std::string& admin) const;
@@ -234,6 +248,9 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   std::map<InstanceId, Place> places_;
   std::vector<StorageInfo> left_;
   std::map<int, std::string> steered_;
+  std::map<InstanceId, StorageSpec> claims_;
+  std::map<int, StorageSpec> claim_templates_;
+  std::map<int, std::pair<int, std::string>> hibernated_;  // each shard's size and revision
   std::set<std::string> live_revisions_;  // their nodes read the stored settings at their start
   std::map<std::string, RedisCluster> templates_;  // by revision
   std::optional<World> before_;  // what a stale observation shows

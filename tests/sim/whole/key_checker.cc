@@ -63,6 +63,11 @@ void KeyChecker::check_copies() {
 }
 
 void KeyChecker::check_settled(bool had_released_nodes) {
+  const std::string& wanted_class = cluster_.spec().persistence.storage.storage_class;
+  for (const auto& [place, claim] : cluster_.world.claims()) {
+    if (!wanted_class.empty() && cluster_.world.has_place(place) && claim.storage_class != wanted_class)
+      nodes_.broken("settles", fmt::format("the volume of {} has the class '{}'", place.str(), claim.storage_class));
+  }
   const sim::KeyLedger& ledger = nodes_.ledger;
   const sim::KeySet lost = ledger.written() - nodes_.served_keys();
   const sim::KeySet acknowledged = (lost & ledger.acknowledged()) - lost.in(taken_);
@@ -81,8 +86,13 @@ void KeyChecker::check_settled(bool had_released_nodes) {
     expect_none("acknowledged_write_served", (acknowledged & ledger.replicated()) - unpromised,
                 "are lost in spite of a copy");
   }
-  expect_none("key_kept", lost - ledger.destroyed() - ledger.set_aside() - ledger.dropped_by_release(),
-              "are in no copy");
+  // A node that could not set the keys of lost slots aside still holds them, and the operator says so.
+  sim::KeySet unkept = lost - ledger.destroyed() - ledger.set_aside() - ledger.dropped_by_release();
+  if (!unkept.empty() && cluster_.has_shown("ForeignKeys")) {
+    const sim::KeyLedger::Holdings held = nodes_.holdings();
+    for (const auto& [shard, keys] : held.anywhere) unkept -= keys.in(taken_);
+  }
+  expect_none("key_kept", unkept, "are in no copy");
   if (cluster_.has_shown("DataLost") || nodes_.has_hit_report()) return;
   // A replica of 0.4.0 that follows the original does not report the writes of its twin.
   if (has_twin_ && had_released_nodes) return;

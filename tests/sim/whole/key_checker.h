@@ -22,6 +22,7 @@ class KeyChecker {
   void note_rollback(const sim::KeySet& keys) { rolled_back_ |= keys; }
   // A person gives these slots to another node without their keys.
   void note_taken(const SlotSet& slots) { taken_ |= slots; }
+  bool has_taken_slots() const { return !taken_.empty(); }
   // A second process runs from a copy of a volume.
   void note_twin() { has_twin_ = true; }
   int faults() const { return faults_; }

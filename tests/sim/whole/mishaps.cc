@@ -35,6 +35,7 @@ std::span<const Mishaps::Kind> Mishaps::all_kinds() {
       {.name = "taken-back", .strike = &Mishaps::take_change_back, .is_harmless = true},
       {.name = "quota", .strike = &Mishaps::limit_quota, .is_harmless = true, .is_only_by_name = true},
       {.name = "never-starts", .strike = &Mishaps::misspell_image, .is_harmless = true, .is_only_by_name = true},
+      {.name = "missing-class", .strike = &Mishaps::misspell_class, .is_harmless = true, .is_only_by_name = true},
       {.name = "taken-slots", .strike = &Mishaps::take_slots, .is_mistake = true},
       {.name = "moved-back", .strike = &Mishaps::take_slots_and_move_back, .is_mistake = true},
       {.name = "kill-in-load", .strike = &Mishaps::take_slots_and_kill_in_load, .is_mistake = true},
@@ -197,6 +198,20 @@ void Mishaps::limit_quota(InstanceId /*victim*/) {
     }
   });
   end_after(35s, [&world] { world.pods->memory_quota = 0; });
+}
+
+// No claim of the new class gets a volume. A person takes the edit back after a while.
+void Mishaps::misspell_class(InstanceId /*victim*/) {
+  if (!cluster_.world.pods || cluster_.spec().persistence.storage.size.empty()) return;
+  cluster_.world.pods->missing_classes.insert("misspelt");
+  const StorageSpec before = cluster_.spec().persistence.storage;
+  cluster_.edit([](RedisClusterSpec& spec) { spec.persistence.storage.storage_class = "misspelt"; });
+  end_after(15s, [this, before] {
+    const auto is_waiting = [](const auto& claim) { return claim.second.storage_class == "misspelt"; };
+    if (std::ranges::count_if(cluster_.world.claims(), is_waiting) > 1)
+      nodes_.broken("one_canary", "several pods wait for a class that does not exist");
+    cluster_.edit([&before](RedisClusterSpec& spec) { spec.persistence.storage = before; });
+  });
 }
 
 // No pod starts with the new image. A person takes the edit back after a while.

@@ -51,6 +51,7 @@ class Mishaps {
   void kill_operator(InstanceId victim);
   void take_change_back(InstanceId victim);
   void limit_quota(InstanceId victim);
+  void misspell_class(InstanceId victim);
   void misspell_image(InstanceId victim);
   void take_slots(InstanceId victim);
   void take_slots_and_move_back(InstanceId victim);

@@ -28,6 +28,11 @@ void OperatedCluster::edit(const std::function<void(RedisClusterSpec&)>& change)
   due_ = {};
 }
 
+void OperatedCluster::ask_for_rebalance() {
+  world.resource().rebalance += "1";
+  edit([](RedisClusterSpec& /*unchanged*/) {});
+}
+
 void OperatedCluster::kill_operator(Millis pause) {
   world.faults.dies_after = world.acts();
   away_until_ = clock_.now() + pause;
@@ -73,6 +78,12 @@ void OperatedCluster::step() {
     world.faults.dies_after = -1;
     reconciler_ = std::make_unique<Reconciler>(Parts{world, world, world, world, clock_}, EngineOptions());
     due_ = {};
+  }
+  const RedisClusterStatus& status = world.resource().status;
+  if (spec().hibernate && status.phase == Phase::kHibernated &&
+      status.observed_generation == world.resource().generation) {
+    if (!world.nodes().all().empty()) nodes().broken("settles", "a node runs in a hibernated cluster");
+    edit([](RedisClusterSpec& woken) { woken.hibernate = false; });
   }
   const bool has_news = std::exchange(changes_seen_, world.changes()) != world.changes();
   if (world.faults.dies_after < 0 && (has_news || clock_.now() >= due_)) reconcile();

@@ -20,6 +20,7 @@ class OperatedCluster {
   sim::KeyedCluster& nodes() { return world.nodes().cluster; }
   const RedisClusterSpec& spec() { return world.resource().spec; }
   void edit(const std::function<void(RedisClusterSpec&)>& change);
+  void ask_for_rebalance();
   // The operator acts no more, and a new one starts after the pause.
   void kill_operator(Millis pause);
 

@@ -170,6 +170,8 @@ class Run {
   void finish() {
     while (mishaps_.time_left() > 0ms && cluster_.run_for(mishaps_.time_left())) {
     }
+    // The operator leaves an administrator's division alone, also one that has emptied a shard.
+    if (checker_.has_taken_slots()) cluster_.ask_for_rebalance();
     if (!nodes_.ok() || !demand_settled("settles")) return;
     nodes_.write_every(0ms);
     const auto is_up = [](const SimNode* node) { return node->answers() && node->process.view()->cluster_ok; };

@@ -35,6 +35,7 @@ sim::NodeSettings SimNode::with_directives(sim::NodeSettings settings) const {
     return directives.contains(name) && directives.at(name) == value;
   };
   settings.cluster.acknowledge_replica = has("acknowledge", "replica");
+  settings.cluster.replica_no_failover = has("cluster-replica-no-failover", "yes");
   switch (spec_.persistence.mode) {
     case PersistenceMode::kNone:
       settings.persistence = sim::Persistence::kNone;

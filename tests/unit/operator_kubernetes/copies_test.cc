@@ -70,7 +70,7 @@ struct Watched {
       const std::lock_guard lock(mutex);
       woken.insert(key.name);
     });
-    EXPECT_TRUE(becomes_true([&] { return copies->fresh() && copies->claims_are_fresh() && look("a").machines; }));
+    EXPECT_TRUE(becomes_true([&] { return copies->fresh({}) && copies->claims_are_fresh({}) && look("a").machines; }));
     look("b");
     look("last");
     const std::lock_guard lock(mutex);

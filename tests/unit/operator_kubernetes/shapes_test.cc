@@ -81,7 +81,7 @@ void work_on(RedisCluster cluster) {
   history.miss_pods_of(cluster, objects, UnixMillis());
   Observed observed{.world = world_of(cluster, objects, history, UnixMillis()), .nodes = {}};
   observed.world.memory_limit = memory_limit_of(cluster.spec);
-  observed.world.troubles = troubles_of_storage(cluster.spec.persistence, objects.stateful_sets);
+  observed.world.troubles = troubles_of_storage(cluster, objects.stateful_sets);
   NodeStatus& node = observed.nodes[{0, 0}];
   node.id = Rng(1).node_id();
   node.slots = {{Slot(0), Slot(kSlotCount - 1)}};

@@ -13,6 +13,7 @@ metadata:
     guccho.io/restart: monday
     guccho.io/rotate-password: may
     guccho.io/rotate-authority: june
+    guccho.io/replace-volumes: 'true'
   labels: {team: checkout}
 spec:
   primaries: 5
@@ -92,6 +93,8 @@ spec:
       tolerations:
         - {key: dedicated, operator: Exists}
   paused: true
+  hibernate: true
+  podsInherit: {labels: [team], annotations: [example.com/*]}
   deletionProtection: true
   local:
     host: 127.0.0.2
@@ -155,6 +158,8 @@ status:
   rebalanced: '1'
   restarted: sunday
   extraReplicaInShard: 2
+  volumes: {state: Replacing, size: 8Gi, storageClassName: fast}
+  hibernation: {state: Waking, since: '2024-05-01T10:00:00.000Z'}
   podMove: {shard: 2, ordinal: 1, run: 4c1e/0, began: '2024-05-01T10:00:00.000Z', machines: 9f3a, excess: 1, over: true}
   tolerance: {canLose: Machine, limitedBy: the zone of c-0-0 is unknown}
   shardsDown:

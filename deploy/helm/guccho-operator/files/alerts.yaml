@@ -7,11 +7,13 @@
 groups:
   - name: guccho
     rules:
-      # A rollout may restart a node without replicas from its files. Its slots are not served meanwhile.
+      # A rollout may restart a node without replicas from its files. Its slots are not served meanwhile. The condition
+      # Hibernated is present from the first stop until the wake-up has ended.
       - record: namespace_cluster:guccho_planned_pause:count
         expr: >-
           count by (namespace, cluster) (time() - guccho_pod_last_end_timestamp_seconds{reason="Rollout"} < 600)
           and on (namespace, cluster) guccho_cluster_replicas_wanted == 0
+          or count by (namespace, cluster) (guccho_cluster_condition{condition="Hibernated"})
 
       # Clients get errors, or data is lost.
 

@@ -68,6 +68,11 @@ spec:
                     (self.replicasPerPrimary > 0 && self.primaries + self.replicasPerPrimary > 2)
                   message: acknowledge replica needs replicas and at least three nodes. Add some, or use acknowledge primary
                   fieldPath: .durability.acknowledge
+                - rule: >-
+                    !has(self.hibernate) || !self.hibernate ||
+                    (self.persistence.mode != 'none' && has(self.persistence.storage.size))
+                  message: the keys would end with the pods. First set persistence.mode and persistence.storage.size
+                  fieldPath: .hibernate
               properties:
                 # Without a default: one would remove primaries when a manifest stops naming the field.
                 primaries:
@@ -184,12 +189,13 @@ spec:
                           x-kubernetes-int-or-string: true
                           pattern: '^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$'
                           description: >-
-                            Given when the cluster is made, each node gets a PersistentVolumeClaim of this size, which
-                            can grow later. Without it the files end with the pod. Not used locally.
+                            Each node gets a PersistentVolumeClaim of this size. A larger size grows the PVCs, and a
+                            smaller one replaces them. Without it the files end with the pod. It cannot be removed once
+                            a node uses a PVC. Not used locally.
                         storageClassName:
                           type: string
                           maxLength: 253
-                          description: Without it, the default class. It is fixed once a PVC is bound.
+                          description: Without it, the default class. A change replaces the PVCs, one at a time.
                         reclaimPolicy:
                           type: string
                           enum: [Retain, Delete]
@@ -712,6 +718,27 @@ spec:
                 deletionProtection:
                   type: boolean
                   description: 'true: Kubernetes refuses to delete this resource, and its nodes outlast a deletion of the CRD.'
+                hibernate:
+                  type: boolean
+                  description: >-
+                    true: all pods stop after their last save, and the PVCs, Secrets and Services stay. It needs
+                    persistence with storage. Only on Kubernetes.
+                podsInherit:
+                  type: object
+                  description: >-
+                    The labels and annotations of this resource that the pods of nodes and Jobs get. An entry is a name, in
+                    which * stands for any text. A change restarts no node. Not used locally.
+                  properties:
+                    labels:
+                      type: array
+                      maxItems: 100
+                      items: {type: string, minLength: 1, maxLength: 317}
+                      description: Without it, all labels. An empty list selects none.
+                    annotations:
+                      type: array
+                      maxItems: 100
+                      items: {type: string, minLength: 1, maxLength: 317}
+                      description: Without it, none.
                 paused:
                   type: boolean
                   default: false
@@ -755,7 +782,7 @@ spec:
               properties:
                 phase:
                   type: string
-                  enum: [Initializing, Reconciling, Ready, Degraded, Failed]
+                  enum: [Initializing, Reconciling, Ready, Degraded, Failed, Hibernated]
                   description: Ready only when the cluster serves, every node is well, and the whole spec is in force.
                 observedGeneration:
                   type: integer
@@ -872,7 +899,23 @@ spec:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: This shard has one more replica while one of its nodes restarts or moves.
+                  description: This shard has one more replica while one of its nodes restarts, moves or gets a new volume.
+                volumes:
+                  type: object
+                  description: Whether the PVCs have the size and the class of the spec.
+                  properties:
+                    state:
+                      type: string
+                      enum: [Current, Unconfirmed, TooSmall, Replacing]
+                      description: With Unconfirmed and TooSmall, the condition StorageUnchanged says what to do.
+                    size: {type: string, description: The size that the spec asked for.}
+                    storageClassName: {type: string, description: The class that the spec asked for.}
+                hibernation:
+                  type: object
+                  description: Absent unless the cluster hibernates, or is on its way there or back.
+                  properties:
+                    state: {type: string, enum: [Stopping, Stopped, Waking], description: No replica is promoted in these states.}
+                    since: {type: string, format: date-time, description: When the state began.}
                 podMove:
                   type: object
                   description: The last attempt to move a replica's pod to another Node.

@@ -48,20 +48,24 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
   verbs: [get, list, watch, create, patch, delete]
 - apiGroups: ['']
   resources: [persistentvolumeclaims]
-  verbs: [list, watch, create, patch, delete]  # create: only as a dry run, to learn why a claim is refused
+  verbs: [list, watch, create, patch, delete]
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [get, list, watch, create, patch, delete]
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]
   verbs: [get, list, watch, create, patch, delete]
-# The operator creates pods as a dry run only: would the API server accept the new ones?
+# The operator creates pods and claims as a dry run, and really only while a shard gets its first volumes.
 - apiGroups: ['']
   resources: [pods]
   verbs: [get, list, watch, create, patch, delete]
 - apiGroups: ['']
   resources: [pods/resize]
   verbs: [patch]
+# A namespace's UID tells a restored cluster from its original.
+- apiGroups: ['']
+  resources: [namespaces]
+  verbs: [get]
 - apiGroups: ['']
   resources: [events]
   verbs: [create]

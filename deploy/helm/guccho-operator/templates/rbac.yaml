@@ -1,14 +1,4 @@
-{{- if .Values.serviceAccount.create }}
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  name: {{ include "guccho.serviceAccount" . }}
-  namespace: {{ .Release.Namespace }}
-  labels: {{- include "guccho.labels" . | nindent 4 }}
-  {{- with .Values.serviceAccount.annotations }}
-  annotations: {{- toYaml . | nindent 4 }}
-  {{- end }}
-{{- end }}
+{{- if dig "create" true .Values.rbac }}
 {{- $name := include "guccho.name" . }}
 {{- $clusterName := printf "%s-%s" .Release.Namespace $name }}
 {{- $subjects := list (dict "kind" "ServiceAccount" "name" (include "guccho.serviceAccount" .) "namespace" .Release.Namespace) }}
@@ -44,6 +34,9 @@ rules:
   - apiGroups: ['']
     resources: [nodes]
     verbs: [get, list, watch]
+  - apiGroups: [storage.k8s.io]
+    resources: [storageclasses]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -74,7 +67,10 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $clusterName }}-machines}
 subjects: {{- toYaml $subjects | nindent 2 }}
 {{- end }}
+{{- /* A namespace that is deleted, or not there yet, must not fail the release. `helm template` sees no namespace at all. */}}
+{{- $seesNamespaces := and .Values.rbac.nodes .Values.watchNamespaces (lookup "v1" "Namespace" "" "kube-system") }}
 {{- range .Values.watchNamespaces }}
+{{- if or (not $seesNamespaces) (eq . $.Release.Namespace) (lookup "v1" "Namespace" "" .) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -92,6 +88,7 @@ metadata:
   labels: {{- include "guccho.labels" $ | nindent 4 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $clusterName }}}
 subjects: {{- toYaml $subjects | nindent 2 }}
+{{- end }}
 {{- else }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -108,4 +105,5 @@ metadata:
   labels: {{- include "guccho.labels" . | nindent 4 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $clusterName }}}
 subjects: {{- toYaml $subjects | nindent 2 }}
+{{- end }}
 {{- end }}

@@ -68,6 +68,7 @@ class Reflector::Watcher {
   }
   void request_stop() { thread_.request_stop(); }
   bool synced() const { return synced_; }
+  bool covers(const std::string& name) const { return name.empty() || namespace_.empty() || name == namespace_; }
 
   Status fresh(Instant now) const {
     const std::lock_guard lock(mutex_);
@@ -195,9 +196,10 @@ bool Reflector::synced() const {
   return std::ranges::all_of(watchers_, [](const auto& watcher) { return watcher->synced(); });
 }
 
-Status Reflector::fresh() const {
+Status Reflector::fresh(const std::string& namespace_name) const {
   const Instant at = now();
   for (const auto& watcher : watchers_) {
+    if (!watcher->covers(namespace_name)) continue;
     if (auto status = watcher->fresh(at); !status) return status;
   }
   return {};

@@ -57,7 +57,8 @@ class Reflector {
   // Everything has been listed at least once. Before, a missing object means nothing.
   bool synced() const;
   // An error until all is synced, and when the API server is silent for kStale beyond the end of a watch.
-  Status fresh() const;
+  // It judges only this namespace, so that a deleted or forbidden one holds up no other. Empty: all.
+  Status fresh(const std::string& namespace_name = {}) const;
   static constexpr Millis kStale{60'000};
 
   Object get(const ObjectKey& key) const;  // null: none

@@ -33,6 +33,9 @@ inline constexpr ResourceKind kSecrets{"", "v1", "Secret", "secrets"};
 inline constexpr ResourceKind kConfigMaps{"", "v1", "ConfigMap", "configmaps"};
 inline constexpr ResourceKind kEvents{"", "v1", "Event", "events"};
 inline constexpr ResourceKind kNodes{"", "v1", "Node", "nodes", /*namespaced=*/false};
+inline constexpr ResourceKind kNamespaces{"", "v1", "Namespace", "namespaces", /*namespaced=*/false};
+inline constexpr ResourceKind kStorageClasses{"storage.k8s.io", "v1", "StorageClass", "storageclasses",
+                                              /*namespaced=*/false};
 inline constexpr ResourceKind kDisruptionBudgets{"policy", "v1", "PodDisruptionBudget", "poddisruptionbudgets"};
 inline constexpr ResourceKind kLeases{"coordination.k8s.io", "v1", "Lease", "leases"};
 

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <condition_variable>
 #include <thread>
 
@@ -78,6 +79,7 @@ class KubernetesStore::Watch final : public Subscription {
 
 KubernetesStore::KubernetesStore(Client& client, std::vector<std::string> namespaces)
     : client_(client),
+      namespaces_(namespaces),
       watches_(std::make_shared<Watches>()),
       reflector_(client, {.kind = kRedisClusters,
                           .namespaces = std::move(namespaces),
@@ -87,14 +89,17 @@ KubernetesStore::KubernetesStore(Client& client, std::vector<std::string> namesp
 KubernetesStore::~KubernetesStore() = default;
 
 Result<std::vector<ObjectKey>> KubernetesStore::list(const CallContext&) {
-  if (auto fresh = reflector_.fresh(); !fresh) return std::unexpected(std::move(fresh.error()));
+  const auto is_fresh = [this](const std::string& name) { return reflector_.fresh(name).has_value(); };
+  if (auto fresh = reflector_.fresh(); !fresh && std::ranges::none_of(namespaces_, is_fresh)) {
+    return std::unexpected(std::move(fresh.error()));
+  }
   std::vector<ObjectKey> out;
   for (const Object& object : reflector_.list()) out.push_back(key_of(*object));
   return out;
 }
 
 Result<std::optional<RedisCluster>> KubernetesStore::get(const ObjectKey& key, const CallContext&) {
-  if (auto fresh = reflector_.fresh(); !fresh) return std::unexpected(std::move(fresh.error()));
+  if (auto fresh = reflector_.fresh(key.namespace_name); !fresh) return std::unexpected(std::move(fresh.error()));
   const Object object = newest(key);
   if (!object) {
     const std::lock_guard lock(mutex_);

@@ -21,6 +21,7 @@ class KubernetesStore final : public ResourceStore {
   explicit KubernetesStore(Client& client, std::vector<std::string> namespaces = {});
   ~KubernetesStore() override;
 
+  // An error only if no namespace can be read.
   Result<std::vector<ObjectKey>> list(const CallContext& call) override;
   Result<std::optional<RedisCluster>> get(const ObjectKey& key, const CallContext& call) override;
   Answer write_status(RedisCluster& cluster, const CallContext& call) override;
@@ -51,6 +52,7 @@ class KubernetesStore final : public ResourceStore {
   std::shared_ptr<const RedisCluster> parsed(const ObjectKey& key, const Object& object);
 
   Client& client_;
+  const std::vector<std::string> namespaces_;
   const std::shared_ptr<Watches> watches_;
   mutable std::mutex mutex_;  // guards written_ and parsed_
   mutable std::map<ObjectKey, Written> written_;

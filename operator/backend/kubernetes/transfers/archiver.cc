@@ -61,7 +61,9 @@ ObjectKey archiver_key(const RedisCluster& cluster) {
 
 void keep_archiver(Workshop& shop, const RedisCluster& cluster, TransferNews& news) {
   const std::optional<BackupSpec>& spec = cluster.spec.transfers.backup;
-  if (!spec || !spec->archive) {
+  const std::optional<Hibernation>& hibernation = cluster.status.hibernation;
+  // It follows the nodes until they have ended.
+  if (!spec || !spec->archive || (hibernation && hibernation->state == Hibernation::State::kStopped)) {
     shop.remove_job(pruning_key(cluster), cluster.uid);
     return shop.remove_job(archiver_key(cluster), cluster.uid);
   }

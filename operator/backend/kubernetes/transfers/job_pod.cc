@@ -53,7 +53,11 @@ json passed_on_by_nodes(const RedisClusterSpec& spec) {
 
 json inherited_by_jobs(const RedisCluster& cluster) {
   json out = json::object();
-  for (const auto& [key, value] : extra_metadata(cluster).labels) out["metadata"]["labels"][key] = value;
+  const ExtraMetadata inherited = inherited_by_pods(cluster);
+  for (const auto& [key, value] : inherited.labels) out["metadata"]["labels"][key] = value;
+  for (const auto& [key, value] : inherited.annotations) {
+    if (!is_about_node(key)) out["metadata"]["annotations"][key] = value;
+  }
   out.update(passed_on_by_nodes(cluster.spec), /*merge_objects=*/true);
   return out;
 }

@@ -59,25 +59,33 @@ void Transfers::run(const std::stop_token& stop) {
 }
 
 void Transfers::pass(const std::stop_token& stop) {
-  const bool is_fresh = shop_.begin_pass({kTransferCall, stop}, wall_now());
+  shop_.begin_pass({kTransferCall, stop}, wall_now());
   std::map<ObjectKey, std::vector<kube::Object>> work;
   {
     const std::lock_guard lock(mutex_);
     for (const ObjectKey& key : std::exchange(clusters_, {})) work.try_emplace(key);
   }
+  // Judged before the backups are read, so that a list which arrives in between is not taken for an empty one.
+  std::map<std::string, Status> namespaces;
+  for (const auto& [key, backups] : work) namespaces.emplace(key.namespace_name, shop_.fresh(key.namespace_name));
   for (const kube::Object& backup : shop_.backups()) {
     work[{kube::key_of(*backup).namespace_name, string_at(*backup, {"spec", "clusterName"})}].push_back(backup);
   }
   for (const auto& [key, backups] : work) {
+    const auto judged = namespaces.find(key.namespace_name);
+    const Status fresh = !options_.leads()            ? fail("this operator no longer leads")
+                         : judged != namespaces.end() ? judged->second
+                                                      : shop_.fresh(key.namespace_name);
     try {
-      keep_cluster(key, backups, is_fresh && options_.leads());
+      keep_cluster(key, backups, fresh);
     } catch (const std::exception& thrown) {
       log::warning("{}: its backups cannot be kept: {}", key.str(), printable(thrown.what()));
     }
   }
 }
 
-void Transfers::keep_cluster(const ObjectKey& key, const std::vector<kube::Object>& backups, bool is_fresh) {
+void Transfers::keep_cluster(const ObjectKey& key, const std::vector<kube::Object>& backups, const Status& fresh) {
+  const bool is_fresh = fresh.has_value();
   const Result<std::optional<RedisCluster>> found = store_.get(key, shop_.call);
   const RedisCluster* asked = found && *found && !(*found)->deleting ? &**found : nullptr;
   const RedisCluster proven = asked != nullptr ? with_proven_jobs(*asked) : RedisCluster();
@@ -102,7 +110,7 @@ void Transfers::keep_cluster(const ObjectKey& key, const std::vector<kube::Objec
                        : spec.follow                            ? "FollowFailing"
                                                                 : "BackupFailing";
     news.troubles.push_back(
-        {type, "NotWatched", printable(shop_.problem() + ". Apply the CRDs and the rights of this release")});
+        {type, "NotWatched", printable(fresh.error().text + ". Apply the CRDs and the rights of this release")});
   }
   std::unique_lock lock(mutex_);
   if (!found || has_work || !backups.empty()) clusters_.insert(key);

@@ -29,7 +29,7 @@ class Transfers {
   void wake(const std::optional<ObjectKey>& cluster);
   void run(const std::stop_token& stop);
   void pass(const std::stop_token& stop);
-  void keep_cluster(const ObjectKey& key, const std::vector<kube::Object>& backups, bool is_fresh);
+  void keep_cluster(const ObjectKey& key, const std::vector<kube::Object>& backups, const Status& fresh);
 
   kube::KubernetesStore& store_;
   const Options options_;

@@ -46,18 +46,21 @@ Workshop::Workshop(kube::Client& api, const std::vector<std::string>& namespaces
       jobs_(api, watching(kube::kJobs, namespaces, kTransferLabel, changed)),
       pods_(api, watching(kube::kPods, namespaces, kTransferLabel, changed)) {}
 
-bool Workshop::begin_pass(const CallContext& pass_call, UnixMillis pass_time) {
+void Workshop::begin_pass(const CallContext& pass_call, UnixMillis pass_time) {
   call = pass_call;
   now = pass_time;
   std::erase_if(logs_, [&](const auto& known) { return now - known.second.first > 10 * kLogPeriod; });
   std::erase_if(refusals_, [&](const auto& known) { return now - known.second.first > kRefusalPeriod; });
-  for (const kube::Reflector* copy : {&backups_, &stores_, &jobs_, &pods_}) {
-    if (const Status fresh = copy->fresh(); !fresh) return problem_ = fresh.error().text, false;
-  }
   const kube::ApiResult<bool> chooses = platform_.chooses_users(call);
-  if (!chooses) return problem_ = chooses.error().text, false;
-  options.user = *chooses ? PodUser::kOfPlatform : PodUser::kOfImage;
-  return true;
+  platform_known_ = chooses ? Status() : fail(chooses.error().text);
+  if (chooses) options.user = *chooses ? PodUser::kOfPlatform : PodUser::kOfImage;
+}
+
+Status Workshop::fresh(const std::string& namespace_name) const {
+  for (const kube::Reflector* copy : {&backups_, &stores_, &jobs_, &pods_}) {
+    if (Status is_fresh = copy->fresh(namespace_name); !is_fresh) return is_fresh;
+  }
+  return platform_known_;
 }
 
 kube::Object Workshop::store_of(const json& backup) const {

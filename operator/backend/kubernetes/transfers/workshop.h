@@ -16,9 +16,9 @@ class Workshop {
   Workshop(kube::Client& client, const std::vector<std::string>& namespaces, JobOptions job_options,
            const std::function<void()>& changed);
 
-  // False: the copies are not fresh, so an absent object means nothing.
-  bool begin_pass(const CallContext& pass_call, UnixMillis pass_time);
-  const std::string& problem() const { return problem_; }
+  void begin_pass(const CallContext& pass_call, UnixMillis pass_time);
+  // After an error, an absent object of this namespace means nothing.
+  Status fresh(const std::string& namespace_name) const;
 
   std::vector<kube::Object> backups() const { return backups_.list(); }
   kube::Object store(const ObjectKey& key) const { return stores_.get(key); }
@@ -44,7 +44,7 @@ class Workshop {
   const std::string& refusal_of(const json& job);
 
   Platform platform_{client};
-  std::string problem_;
+  Status platform_known_;
   std::map<ObjectKey, std::pair<UnixMillis, JobNews>> logs_;
   std::map<std::string, std::pair<UnixMillis, std::string>> refusals_;  // by the uid of a Job
   kube::Reflector backups_;

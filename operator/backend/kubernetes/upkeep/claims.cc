@@ -5,13 +5,14 @@
 
 #include <algorithm>
 
+#include "node/base/clock.h"
 #include "operator/backend/kubernetes/json_path.h"
 #include "operator/backend/kubernetes/metadata.h"
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/pods.h"
 #include "operator/backend/kubernetes/upkeep/revisions.h"
 #include "operator/backend/kubernetes/volumes.h"
-#include "operator/model/render.h"
+#include "operator/model/print.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
@@ -35,30 +36,6 @@ bool was_never_bound(const json& claim) {
          !member_at(claim, {"metadata", "labels"}).contains("velero.io/restore-name");
 }
 
-StorageSpec storage_in_claim(const json& claim) {
-  return {.size = string_at(claim, {"spec", "resources", "requests", "storage"}),
-          .storage_class = string_at(claim, {"spec", "storageClassName"})};
-}
-
-// For a claim or its template. Admission fills in the default class and may round the size, so the annotation counts.
-StorageSpec storage_asked_by(const json& claim) {
-  const std::string& asked = string_at(claim, {"metadata", "annotations", kStorageAnnotation});
-  const size_t blank = asked.find(' ');
-  if (blank == asked.npos) return storage_in_claim(claim);
-  return {.size = asked.substr(0, blank), .storage_class = asked.substr(blank + 1)};
-}
-
-StorageSpec storage_asked_by_set(const json& set) {
-  const json& templates = member_at(set, {"spec", "volumeClaimTemplates"});
-  return templates.empty() ? StorageSpec() : storage_asked_by(templates.front());
-}
-
-// A claim can grow once it is bound.
-bool can_become(const StorageSpec& made, const StorageSpec& wanted) {
-  if (made.size.empty() || wanted.size.empty()) return made.size.empty() == wanted.size.empty();
-  return made.storage_class == wanted.storage_class && quantity_millis(made.size) <= quantity_millis(wanted.size);
-}
-
 // True unless it is certain that no node of the shard has data.
 bool may_have_data(const Upkeep& upkeep, int shard) {
   const auto in_shard = [&](const NodeSummary& node) { return node.instance.shard == shard; };
@@ -79,39 +56,54 @@ bool nodes_use_class_of_spec(const Upkeep& upkeep) {
   });
 }
 
-std::string claim_name_of(const json& pod) {
-  return fmt::format("{}{}", kClaimPrefix, object_name(pod));
-}
-
-bool mounts_its_claim(const json& pod) {
-  const json& mounted = member_at(pod, {"spec", "volumes"});
-  return std::any_of(mounted.begin(), mounted.end(), [&](const json& volume) {
-    return string_at(volume, {"persistentVolumeClaim", "claimName"}) == claim_name_of(pod);
-  });
-}
-
 StorageSpec storage_of_nodes(const Upkeep& upkeep, const json* pod) {
   if (pod && !mounts_its_claim(*pod)) return {};
   StorageSpec wanted = upkeep.cluster.spec.persistence.storage;
   for (const auto& [shard, set] : upkeep.objects.sets) {
     if (may_have_data(upkeep, shard)) return storage_in_force(wanted, *set);
   }
-  // Nodes keep their claims when the spec no longer names any.
+  // Nodes keep their claims when the spec no longer names any, and their size when it names too small a one.
+  const std::optional<VolumeChange>& volumes = upkeep.cluster.status.volumes;
+  const bool is_too_small = volumes && volumes->state == VolumeChange::State::kTooSmall;
   for (const auto& [name, claim] : upkeep.objects.claims) {
     const bool used = (pod && name == claim_name_of(*pod)) ||
                       std::ranges::count(upkeep.cluster.status.nodes, object_uid(*claim), &NodeSummary::volume) != 0;
     if (used && wanted.size.empty()) return storage_in_claim(*claim);
+    if (used && is_too_small) wanted.size = storage_in_claim(*claim).size;
   }
   return wanted;
+}
+
+// The planner has accepted the spec's size and class.
+bool gives_storage_of_spec(const Upkeep& upkeep) {
+  const RedisCluster& cluster = upkeep.cluster;
+  return replaces_volumes(cluster.status) && !cluster.status.hibernation &&
+         (!cluster.spec.persistence.storage.size.empty() ||
+          std::ranges::all_of(cluster.status.nodes, &std::string::empty, &NodeSummary::volume));
+}
+
+int wanted_size_of(const RedisCluster& cluster, int shard) {
+  return cluster.spec.shard_size() + (cluster.status.extra_replica == shard ? 1 : 0);
+}
+
+// The next StatefulSet has the size that its pods show, and the planner adds only the places that it wants.
+bool gets_its_size_back(const Upkeep& upkeep, int shard, const json& set) {
+  const RedisCluster& cluster = upkeep.cluster;
+  const int size = replicas_of(set);
+  const auto highest = upkeep.objects.pods.find({shard, size - 1});
+  return (highest != upkeep.objects.pods.end() && !is_being_deleted(*highest->second)) ||
+         (size > 0 && size <= wanted_size_of(cluster, shard) && shard < cluster.spec.primaries);
 }
 
 // The planner makes a StatefulSet without pods again, and keep_stateful_sets() one whose pods stay.
 void replace_wrong_set(Upkeep& upkeep, int shard, const json& set, const StorageSpec& wanted) {
   const StorageSpec made = storage_asked_by_set(set);
   if (can_become(made, wanted)) return;
+  const bool corrects_class =
+      !made.size.empty() && made.storage_class != wanted.storage_class && nodes_use_class_of_spec(upkeep);
   if (!may_have_data(upkeep, shard)) {
     upkeep.remove(kube::kStatefulSets, set, "Background");
-  } else if (!made.size.empty() && made.storage_class != wanted.storage_class && nodes_use_class_of_spec(upkeep)) {
+  } else if ((corrects_class || gives_storage_of_spec(upkeep)) && gets_its_size_back(upkeep, shard, set)) {
     if (!refusal_of_source(upkeep, upkeep.cluster)) upkeep.remove(kube::kStatefulSets, set, "Orphan");
   }
 }
@@ -119,14 +111,16 @@ void replace_wrong_set(Upkeep& upkeep, int shard, const json& set, const Storage
 // True: the claim was deleted.
 bool replace_wrong_claim(Upkeep& upkeep, InstanceId place, const json& claim, const StorageSpec& wanted) {
   const auto set = upkeep.objects.sets.find(place.shard);
-  if (!was_never_bound(claim) || wanted.size.empty() || can_become(storage_asked_by(claim), wanted)) return false;
+  if (!was_never_bound(claim) || can_become(storage_asked_by(claim), wanted)) return false;
   if (set == upkeep.objects.sets.end() || !can_become(storage_asked_by_set(*set->second), wanted)) return false;
   // Without the annotation, the StatefulSet may have made just this claim, and would make it again.
   const auto made_at = [](const json& object) { return string_at(object, {"metadata", "creationTimestamp"}); };
   const bool annotated = member_at(claim, {"metadata", "annotations"}).contains(kStorageAnnotation);
-  if (!annotated && made_at(claim) >= made_at(*set->second)) return false;
+  if (!annotated && (wanted.size.empty() || made_at(claim) >= made_at(*set->second))) return false;
   const auto pod = upkeep.objects.pods.find(place);
-  const bool has_pod = pod != upkeep.objects.pods.end();
+  const bool has_pod = pod != upkeep.objects.pods.end() && mounts_its_claim(*pod->second);
+  // A pod that is about to be removed would come back with a new claim, which nobody would delete.
+  if (has_pod && place.ordinal >= wanted_size_of(upkeep.cluster, place.shard)) return false;
   if ((has_pod && is_scheduled(*pod->second)) || !upkeep.remove(kube::kClaims, claim)) return false;
   // Kubernetes makes a claim only together with its pod.
   if (has_pod) upkeep.remove(kube::kPods, *pod->second, "", /*any_version=*/true);
@@ -166,6 +160,12 @@ void keep_claim(Upkeep& upkeep, InstanceId place, const json& claim) {
     const bool has = member_at(claim, {"metadata", "annotations"}).contains(key);
     if (!has && !member_at(wanted, {"annotations"}).contains(key)) wanted["annotations"][key] = value;
   }
+  // The size that the claim has grown to, by which a smaller one in the spec is noticed.
+  const std::optional<VolumeChange>& volumes = upkeep.cluster.status.volumes;
+  if (volumes && volumes->state == VolumeChange::State::kCurrent && !volumes->size.empty() && !was_never_bound(claim) &&
+      !is_outdated_claim(upkeep.cluster, claim) && !growth_patch(upkeep.cluster, claim)) {
+    wanted["annotations"][kStorageAnnotation] = storage_text(upkeep.cluster.spec.persistence.storage);
+  }
   const json metadata = metadata_patch(claim.at("metadata"), wanted);
   // The next patch would be based on the version before this one.
   if (!metadata.empty() && upkeep.patch(kube::kClaims, claim, {{"metadata", metadata}})) return;
@@ -178,15 +178,33 @@ void keep_claim(Upkeep& upkeep, InstanceId place, const json& claim) {
 void name_deleted_claim(Upkeep& upkeep, InstanceId place, const json& claim) {
   const auto pod = upkeep.objects.pods.find(place);
   if (pod == upkeep.objects.pods.end() || !is_scheduled(*pod->second) || is_being_deleted(*pod->second)) return;
+  if (gives_storage_of_spec(upkeep)) return;  // the planner ends the pod
   upkeep.trouble({"ClaimDeleted", "PodUsesIt",
                   fmt::format("claim {0} was deleted, and its files go when pod {1} ends. Once another pod of the "
                               "shard is in sync, or you have a backup: {2} delete pod {1}",
                               object_name(claim), object_name(*pod->second), kubectl_in(upkeep.cluster))});
 }
 
+// The scheduler says only that the claim is unbound. A volume that was made by hand needs no class, and binds at once.
+void name_missing_class(Upkeep& upkeep, const json& claim) {
+  const std::string name = storage_in_claim(claim).storage_class;
+  if (name.empty() || !was_never_bound(claim) || upkeep.stopped()) return;
+  if (std::ranges::count(upkeep.troubles(), "ClassNotFound", &Trouble::reason) != 0) return;
+  upkeep.again(Upkeep::Due::kLater);
+  const auto made = parse_time(string_at(claim, {"metadata", "creationTimestamp"}));
+  if (!made || wall_now() - *made < upkeep.parts.options.recheck) return;
+  const auto found = upkeep.parts.client.get(kube::kStorageClasses, {"", name}, upkeep.call);
+  if (found || found.error().kind != kube::Failure::kNotFound) return;
+  upkeep.trouble({"StorageUnchanged", "ClassNotFound",
+                  fmt::format("spec.persistence.storage.storageClassName: claim {} gets no volume, since there is no "
+                              "StorageClass {}",
+                              object_name(claim), name)});
+}
+
 }  // namespace
 
 StorageSpec storage_for_new_sets(const Upkeep& upkeep, const json* pod) {
+  if (gives_storage_of_spec(upkeep)) return upkeep.cluster.spec.persistence.storage;
   StorageSpec storage = storage_of_nodes(upkeep, pod);
   if (nodes_use_class_of_spec(upkeep)) storage.storage_class = upkeep.cluster.spec.persistence.storage.storage_class;
   return storage;
@@ -195,7 +213,7 @@ StorageSpec storage_for_new_sets(const Upkeep& upkeep, const json* pod) {
 void annotate_claim_template(json& claim, const RedisCluster& cluster, const StorageSpec& storage) {
   json& metadata = claim["metadata"];
   add_metadata(metadata, extra_metadata(cluster, cluster.spec.claim_metadata));
-  metadata["annotations"][kStorageAnnotation] = storage.size + " " + storage.storage_class;
+  metadata["annotations"][kStorageAnnotation] = storage_text(storage);
   for (const auto& [key, value] : kSparedByArgo.items()) metadata["annotations"].emplace(key, value);
 }
 
@@ -213,6 +231,7 @@ void keep_claims(Upkeep& upkeep) {
     } else if (!replace_wrong_claim(upkeep, *place, *claim, wanted)) {
       upkeep.memory.claims[name] = object_uid(*claim);
       keep_claim(upkeep, *place, *claim);
+      if (objects.pods.contains(*place)) name_missing_class(upkeep, *claim);
     }
   }
   for (const auto& [place, pod] : objects.pods) {

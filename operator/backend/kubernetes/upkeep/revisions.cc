@@ -38,7 +38,10 @@ RedisCluster as_source(const RedisCluster& cluster) {
   RedisCluster out;
   out.key = cluster.key;
   out.spec = cluster.spec;
-  out.spec.deletion_protection = false;  // an older operator would refuse the field
+  // An older operator would refuse these fields.
+  out.spec.deletion_protection = out.spec.hibernate = false;
+  out.spec.inherited_labels.reset();
+  out.spec.inherited_annotations.clear();
   take_release(out, cluster.status);
   return out;
 }

@@ -59,6 +59,10 @@ void keep_pod(Upkeep& upkeep, int shard, const json& pod, const json& set, const
   }
   json wanted = {{"labels", labels_of(cluster)}, {"annotations", {{kOwnerAnnotation, cluster.uid}}}};
   wanted["labels"][kShardLabel] = std::to_string(shard);
+  // Not in the template, which an operator's upgrade leaves as it is. A webhook may put its container first.
+  if (!member_at(pod, {"metadata", "annotations"}).contains(kDefaultContainerAnnotation)) {
+    wanted["annotations"][kDefaultContainerAnnotation] = "node";
+  }
   add_metadata(wanted, extra);
   // With another revision, the planner replaces the pod when that costs no data.
   if (cannot_start(pod) && is_of_edited_template(pod, set)) {

@@ -59,7 +59,7 @@ json changed_set(const json& present, const json& wanted) {
 // The operator's upgrade changes no template. So one without the resource's labels gets them only with its next
 // revision, or while a pod is missing, which admission may refuse for the lack of a label.
 bool template_gets_labels(const Upkeep& upkeep, int shard, const json& set, const std::string& revision) {
-  return revision != revision_in(template_of(set)) ||
+  return revision != revision_in(template_of(set)) || !upkeep.cluster.annotations.empty() ||
          member_at(template_of(set), {"metadata", "annotations"}).contains(kAddedLabelsAnnotation) ||
          std::cmp_less(upkeep.objects.pods_of(shard).size(), replicas_of(set));
 }
@@ -148,9 +148,10 @@ std::optional<json> render_set(Upkeep& upkeep, const RedisCluster& source, int s
   const uint64_t term = std::max(upkeep.memory.term.value, present ? term_in(*present) : 0);
   set["metadata"]["annotations"][kTermAnnotation] = std::to_string(term);
   if (!present || template_gets_labels(upkeep, shard, *present, revision)) {
-    add_metadata(set["spec"]["template"]["metadata"], extra_metadata(upkeep.cluster));
+    add_metadata(set["spec"]["template"]["metadata"], inherited_by_pods(upkeep.cluster));
   }
   if (present) return changed_set(*present, set);
+  set["metadata"]["annotations"][kLeaseAnnotation] = upkeep.parts.options.lease;
   if (!storage.size.empty()) annotate_claim_template(set["spec"]["volumeClaimTemplates"][0], upkeep.cluster, storage);
   return set;
 }

@@ -11,6 +11,7 @@
 #include "operator/backend/kubernetes/upkeep/access.h"
 #include "operator/backend/kubernetes/upkeep/claims.h"
 #include "operator/backend/kubernetes/upkeep/credentials.h"
+#include "operator/backend/kubernetes/upkeep/first_volumes.h"
 #include "operator/backend/kubernetes/upkeep/protection.h"
 #include "operator/backend/kubernetes/upkeep/revisions.h"
 #include "operator/backend/kubernetes/upkeep/shard_pods.h"
@@ -87,6 +88,7 @@ void Upkeep::run() {
   keep_budgets();
   keep_claims(*this);
   keep_pods(*this);
+  keep_pods_behind_claimless_ones(*this);
   keep_listeners(*this);
   keep_users(*this);
 }

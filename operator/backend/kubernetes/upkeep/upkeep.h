@@ -25,6 +25,7 @@ struct SettingsMemory {
   std::optional<FencingTerm> read_in;
   bool unread = false;  // the last attempt failed, so a pass could put an old password back
   std::optional<SettingsRecord> record;
+  std::string home;  // see home.h
   UserVerdicts verdicts;
   uint64_t changes = 0;  // of the record and the verdicts
 };

@@ -44,6 +44,7 @@ old::Config to_old(const cluster::Config& config) {
   return {.node_timeout = config.node_timeout,
           .allow_replica_migration = config.allow_replica_migration,
           .require_full_coverage = config.require_full_coverage,
+          .replica_no_failover = config.replica_no_failover,
           .acknowledge_replica = config.acknowledge_replica,
           .classic_voters = config.classic_voters,
           .announce = {.ip = announce.ip,

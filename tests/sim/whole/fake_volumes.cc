@@ -1,0 +1,87 @@
+// The fake world's claims: their classes, their replacement, and the hibernation that leaves only them.
+#include <fmt/core.h>
+
+#include <utility>
+
+#include "operator/model/render.h"
+#include "tests/sim/whole/fake_world.h"
+
+namespace guccho::ops {
+namespace {
+
+bool is_unlike(const StorageSpec& made, const StorageSpec& wanted) {
+  return !wanted.size.empty() && (made.size.empty() || made.storage_class != wanted.storage_class ||
+                                  quantity_millis(made.size) > quantity_millis(wanted.size));
+}
+
+}  // namespace
+
+void FakeWorld::add_volumes(World& world, const RedisCluster& cluster) const {
+  const StorageSpec& wanted = cluster.spec.persistence.storage;
+  for (const auto& [shard, made] : claim_templates_) {
+    if (world.revisions.contains(shard) && is_unlike(made, wanted)) world.outdated_claim_templates.insert(shard);
+  }
+  for (Instance& instance : world.instances) {
+    if (instance.absent || !claims_.contains(instance.id)) continue;
+    instance.has_outdated_volume = is_unlike(claims_.at(instance.id), wanted);
+    instance.storage.size = static_cast<uint64_t>(quantity_millis(claims_.at(instance.id).size) / 1000);
+  }
+}
+
+// As the real backend does, it also replaces the claims that were never bound.
+Answer FakeWorld::keep_claim_templates(const RedisCluster& cluster) {
+  const StorageSpec& wanted = cluster.spec.persistence.storage;
+  if (!replaces_volumes(cluster.status) || cluster.status.hibernation) return Answer::accepted();
+  for (auto& [shard, made] : claim_templates_) {
+    if (!is_unlike(made, wanted)) continue;
+    return perform(fmt::format("replace_template {}", shard), [&, &replaced = made] {
+      replaced = wanted;
+      std::erase_if(claims_,
+                    [this](const auto& claim) { return pods->missing_classes.contains(claim.second.storage_class); });
+      return Answer::accepted();
+    });
+  }
+  return Answer::accepted();
+}
+
+bool FakeWorld::bind_claim(Place& place) {
+  const InstanceId id = place.instance.id;
+  const StorageSpec& claim = claims_.try_emplace(id, claim_templates_[id.shard]).first->second;
+  place.instance.keeps_files = pods->claims || !claim.size.empty();
+  return !pods->missing_classes.contains(claim.storage_class);
+}
+
+Answer FakeWorld::replace_volume(const RedisCluster& /*cluster*/, InstanceId id, const Incarnation& incarnation,
+                                 const std::string& /*volume*/, const CallContext& /*call*/) {
+  return perform("replace_volume " + id.str(), [&] {
+    const auto found = places_.find(id);
+    if (found == places_.end() || found->second.instance.incarnation != incarnation)
+      return Answer::conflict("another incarnation runs");
+    found->second.is_claim_deleted = true;
+    terminate(found->second, Ending::kRestart);
+    return Answer::accepted();
+  });
+}
+
+Answer FakeWorld::hibernate(const ObjectKey& /*cluster*/, int shard, const CallContext& /*call*/) {
+  return perform(fmt::format("hibernate {}", shard), [&] {
+    if (size_of(shard) == 0 || hibernated_.contains(shard)) return Answer::accepted();
+    hibernated_[shard] = {size_of(shard), places_.lower_bound({shard, 0})->second.revision};
+    scale_by_hand(shard, 0);
+    return Answer::accepted();
+  });
+}
+
+Answer FakeWorld::wake(const ObjectKey& cluster, int shard, const CallContext& /*call*/) {
+  return perform(fmt::format("wake {}", shard), [&] {
+    const auto woken = hibernated_.extract(shard);
+    if (!woken) return Answer::accepted();
+    for (auto& [id, place] : places_) {
+      if (id.shard == shard && place.ending == Ending::kRemoval) place.ending = Ending::kRestart;
+    }
+    add_places(cluster, shard, woken.mapped().first, woken.mapped().second);
+    return Answer::accepted();
+  });
+}
+
+}  // namespace guccho::ops
