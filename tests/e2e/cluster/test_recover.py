@@ -18,9 +18,9 @@ class Recover(ClusterCase):
         self.make("demo", primaries=2, replicasPerPrimary=0, persistence={"mode": "log", "storage": STORAGE})
         keys = [f"{{a}}{n}" for n in range(COUNT)]
         self.at("demo-1-0", "mset", *(word for key in keys for word in (key, "kept")))
+        self.at("demo-0-0", "cluster", "bumpepoch")  # first, or a ping of the owner takes the slot back
         self.at("demo-0-0", "cluster", "setslot", self.at("demo-0-0", "cluster", "keyslot", "a"), "node",
                 self.at("demo-0-0", "cluster", "myid"))
-        self.at("demo-0-0", "cluster", "bumpepoch")
         until(lambda: (self.condition("CopySetAside", "demo") or {}).get("status") == "True", 60, "the condition is set")
         self.patch("demo", primaries=1)
         until(lambda: (self.condition("ScaleInBlocked", "demo") or {}).get("reason") == "KeysSetAside", 120, "the scale-in waits")
