@@ -11,11 +11,11 @@
 namespace guccho::commands {
 namespace {
 
-constexpr size_t kFinalWords = 7;
-constexpr size_t kTentativeWords = 10;
-constexpr std::array<std::string_view, 15> kStepWords = {"",       "TRYLOCK",  "LOCK",   "FIRSTLOCK", "CHECK",
-                                                         "PART",   "LASTPART", "UNLOCK", "CONFIRM",   "PREPARE",
-                                                         "DECIDE", "FINISH",   "GIVEUP", "ASK",       "LISTPREPARED"};
+constexpr size_t kShortWords = 7;
+constexpr size_t kLongWords = 10;
+constexpr std::array<std::string_view, 15> kStepWords = {"",          "",       "CHECK",  "TRYLOCK", "LOCK",
+                                                         "FIRSTLOCK", "PART",   "UNLOCK", "CONFIRM", "PREPARE",
+                                                         "DECIDE",    "FINISH", "GIVEUP", "ASK",     "LISTPREPARED"};
 constexpr std::array<std::string_view, 4> kNeedWords = {"READ", "KEEP", "WRITE", "STORE"};
 constexpr std::array<uint32_t, 4> kNeedFlags = {0, kMayReplicate, kWrite, kWrite | kDenyOom};
 
@@ -39,15 +39,16 @@ std::vector<std::string> words_of(const Part& part) {
                                     std::string(kNeedWords[std::to_underlying(part.need)]),
                                     part.coordinator.str(),
                                     std::to_string(part.bytes)};
-  if (part.tentative)
+  if (part.is_about_lock())
     words.insert(words.end(),
                  {std::to_string(part.clock.time_since_epoch().count()), part.wants_copies ? "1" : "0", part.detail});
   return words;
 }
 
 std::optional<Part> parse_part(std::span<const std::string_view> words) {
-  const bool tentative = words.size() == kTentativeWords;
-  if ((words.size() != kFinalWords && !tentative) || words[1].empty()) return std::nullopt;
+  const bool is_long = words.size() == kLongWords;
+  if ((words.size() != kShortWords && !is_long) || words[1].empty()) return std::nullopt;
+  if (!is_long && words[1] != "CHECK") return Part{.step = Part::Step::kRetired};
   const auto* const step = std::ranges::find(kStepWords, words[1]);
   const int64_t lock = parse_integer(words[2]).value_or(0);
   const int64_t number = parse_integer(words[3]).value_or(-1);
@@ -62,11 +63,10 @@ std::optional<Part> parse_part(std::span<const std::string_view> words) {
             .lock = static_cast<uint64_t>(lock),
             .number = static_cast<uint64_t>(number),
             .coordinator = *coordinator,
-            .bytes = static_cast<uint64_t>(bytes),
-            .tentative = tentative};
-  if (!tentative) return part.step <= Part::Step::kUnlock ? std::optional(part) : std::nullopt;
+            .bytes = static_cast<uint64_t>(bytes)};
+  if (!is_long) return part;
   const int64_t clock = parse_integer(words[7]).value_or(-1);
-  if (clock < 0 || part.step == Part::Step::kCheck || part.step == Part::Step::kLastPart) return std::nullopt;
+  if (clock < 0 || !part.is_about_lock()) return std::nullopt;
   part.clock = UnixMillis(Millis(clock));
   part.wants_copies = words[8] == "1";
   part.detail = words[9];

@@ -4,8 +4,8 @@
 //   MULTI
 //   MULTI <step> <lock> <number> <need> <coordinator> <bytes> <clock> <copies> <detail>
 //
-// A node that does not know the second line discards the transaction. The protocol of release 0.2.0 has only one MULTI,
-// without the last three words. Unless runs_commands() holds, the queued commands only name slots.
+// A node that does not know the second line discards the transaction. CHECK has only one MULTI, without the last three
+// words. Unless runs_commands() holds, the queued commands only name slots.
 #pragma once
 
 #include <cstdint>
@@ -23,14 +23,13 @@ namespace guccho::commands {
 struct Part {
   enum class Step : uint8_t {
     kNone,
+    kRetired,  // any step of release 0.2.0's protocol, which is refused
+    kCheck,    // the connection's watch
     kTryLock,
     kLock,       // waits for its turn
     kFirstLock,  // waits ahead of all others, since its transaction is running
-    kCheck,      // the connection's watch
     kPart,
-    kLastPart,  // releases the lock
-    kUnlock,    // also aborts a prepared lock
-    // For tentative locks.
+    kUnlock,  // also aborts a prepared lock
     kConfirm,
     kPrepare,  // the detail is the decider
     kDecide,   // the detail has a slot of each prepared owner
@@ -57,22 +56,20 @@ struct Part {
   Step step = Step::kNone;
   Need need = Need::kRead;
   uint64_t lock = 0;
-  uint64_t number = 0;  // a lock's parts count from 1; not 0 if a tentative lock gets further slots
+  uint64_t number = 0;  // a lock's parts count from 1; not 0 if a lock gets further slots
   NodeId coordinator = {};
   uint64_t bytes = 0;  // of a lock: its parts will store so much, as far as the coordinator knows
 
-  bool tentative = false;
   UnixMillis clock{};
   bool wants_copies = false;  // of the keys of the last queued command, which does not run
   std::string detail = {};
 
   explicit operator bool() const { return step != Step::kNone; }
+  bool is_about_lock() const { return step > Step::kCheck; }
   bool takes_lock() const { return step == Step::kTryLock || step == Step::kLock || step == Step::kFirstLock; }
   bool takes_primary_lock() const { return takes_lock() && detail == kWholePrimary; }
-  bool runs_commands() const {
-    return step == Step::kPart || step == Step::kLastPart || step == Step::kConfirm || step == Step::kPrepare;
-  }
-  // Whether it may commit or undo the writes of a tentative lock.
+  bool runs_commands() const { return step == Step::kPart || step == Step::kConfirm || step == Step::kPrepare; }
+  // Whether it may commit or undo the tentative writes of a lock.
   bool ends_lock() const { return step >= Step::kUnlock && step != Step::kPrepare && step != Step::kListPrepared; }
 };
 
@@ -86,9 +83,10 @@ std::optional<Part> parse_part(std::span<const std::string_view> words);
 inline constexpr std::string_view kLockBusy = "TRYAGAIN Another transaction over several primaries has the slots";
 inline constexpr std::string_view kLockPaused = "TRYAGAIN Clients are paused";
 inline constexpr std::string_view kSlotMoving = "TRYAGAIN A slot of the transaction is moving";
-inline constexpr std::string_view kLockUnknown = "NOLOCK This node does not know the lock";
+inline constexpr std::string_view kOlderMember =
+    "CROSSSLOT A member runs Redis, Valkey or a release before 0.3.0, so a command cannot use keys of several "
+    "primaries";
 inline constexpr std::string_view kLockEnded = "LOCKENDED The lock has ended without its coordinator";
-inline constexpr std::string_view kPartRan = "PARTRAN The part has run, and its reply was not kept";
 // The refusal of a command on a router's shared link begins so. The slot follows.
 inline constexpr std::string_view kSlotLocked = "TRYAGAIN A transaction over several primaries holds slot ";
 // It follows kLockBusy or the slot, if the lock waits for a decider.

@@ -47,17 +47,10 @@ struct Prepared {
 struct Lock {
   NodeId coordinator;
   std::vector<Slot> slots = {};
-  bool logged = false;  // the replicas have it too
   Instant since{};
-  uint64_t part = 0;  // the last one that has run; without `tentative`, the last one that wrote
-
-  bool tentative = false;  // its writes wait for a decision
-  Instant confirmed{};     // when its coordinator was last known to use it
-  std::optional<Prepared> prepared = {};
-
-  // For a coordinator of release 0.2.0, whose parts are final.
-  UnixMillis clock{};      // of its first part. Keys do not expire between parts
-  std::string reply = {};  // to `part`, which may come again. Empty: it was too long to keep
+  uint64_t part = 0;                      // the last step that has run
+  Instant confirmed{};                    // when its coordinator was last known to use it
+  std::optional<Prepared> prepared = {};  // the log has such a lock, and no other
 };
 
 }  // namespace guccho::locks

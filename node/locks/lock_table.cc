@@ -219,7 +219,7 @@ void LockTable::tick(Instant now) {
 
 // In the log, a lock can come before the release of the slot's last one. It takes the slot over.
 bool LockTable::add(LockId id, Lock lock) {
-  if (was_ended(id) || locks_.contains(id)) return false;
+  if (ended_.contains(id) || locks_.contains(id)) return false;
   restore(id, std::move(lock));
   return true;
 }
@@ -303,8 +303,8 @@ void LockTable::release_if(const std::function<bool(const Lock&)>& test, Instant
   for (const LockId id : dropped) release(id, now);
 }
 
-void LockTable::drop_locks(bool all, Instant now) {
-  release_if([all](const Lock& lock) { return !lock.prepared && (all || !lock.logged); }, now);
+void LockTable::drop_locks(Instant now) {
+  release_if([](const Lock& lock) { return !lock.prepared; }, now);
   wake_all(now);
 }
 

@@ -109,15 +109,12 @@ class LockTable {
   const Lock* doubtful_holder(const Request& request) const;
   // The lock is prepared.
   void set_doubt(LockId id, Prepared::Doubt doubt, Instant now);
-  // After its last part.
   void release(LockId id, Instant now);
   void release_if(const std::function<bool(const Lock&)>& test, Instant now);
-  // Without its last part. The ID is remembered, so that neither a late part nor the late lock itself takes effect.
+  // As release(). The ID is remembered, so that a late request for the lock does not take effect.
   void end(LockId id, Instant now);
-  bool was_ended(LockId id) const { return ended_.contains(id); }
-  // The node is a replica, which has only the locks of its primary's log. `all`: its data will be replaced.
-  // Prepared locks stay as long as the data.
-  void drop_locks(bool all, Instant now);
+  // The node has become a replica, which has only prepared locks.
+  void drop_locks(Instant now);
 
  private:
   using Place = int64_t;  // grows with each waiter; negative for those that go first

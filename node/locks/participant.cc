@@ -7,7 +7,7 @@ namespace guccho::locks {
 
 bool Participant::begin_step(LockId id, uint64_t number, Instant now) {
   Lock* lock = table_.find(id);
-  if (lock == nullptr || !lock->tentative || lock->prepared || number != lock->part + 1) return false;
+  if (lock == nullptr || lock->prepared || number != lock->part + 1) return false;
   lock->part = number;
   lock->confirmed = now;
   return true;
@@ -64,7 +64,7 @@ std::vector<LockId> Participant::prepared_for(uint64_t lineage) const {
 }
 
 void Participant::end_unprepared(Instant now) {
-  table_.release_if([](const Lock& lock) { return lock.tentative && !lock.prepared; }, now);
+  table_.release_if([](const Lock& lock) { return !lock.prepared; }, now);
 }
 
 void Participant::apply(const CommitRecord& record, Instant now) {
@@ -74,10 +74,8 @@ void Participant::apply(const CommitRecord& record, Instant now) {
       break;
     case CommitRecord::Kind::kPrepare: {
       if (table_.find(record.id) == nullptr)
-        table_.restore(record.id,
-                       {.coordinator = record.coordinator, .slots = record.slots, .tentative = true, .confirmed = now});
+        table_.restore(record.id, {.coordinator = record.coordinator, .slots = record.slots, .confirmed = now});
       Lock& lock = *table_.find(record.id);
-      lock.logged = true;
       lock.since = now;
       lock.prepared = record.prepared;
       break;
@@ -111,7 +109,7 @@ std::vector<CommitRecord> Participant::snapshot() const {
 }
 
 void Participant::clear(Instant now) {
-  table_.release_if([](const Lock& lock) { return lock.tentative; }, now);
+  table_.release_if([](const Lock&) { return true; }, now);
   decisions_.clear();
   lineage_ = 0;
 }

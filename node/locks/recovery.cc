@@ -6,8 +6,7 @@
 namespace guccho::locks {
 
 Remedy remedy_for(const Lock& lock, Use use, Instant now) {
-  // Silence alone ends no lock whose parts are final, since its transaction may have written elsewhere.
-  const bool is_silent = lock.tentative && use == Use::kSilent && now - lock.confirmed >= kLongestSilence;
+  const bool is_silent = use == Use::kSilent && now - lock.confirmed >= kLongestSilence;
   const bool is_old = now - lock.since >= (lock.prepared ? kLongestPrepare : kLongestLock);
   if (use != Use::kUnused && use != Use::kFailed && !is_silent && !is_old) return Remedy::kWait;
   return lock.prepared ? Remedy::kAskDecider : Remedy::kEnd;

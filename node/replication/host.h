@@ -35,9 +35,6 @@ class Host : public virtual dataset::Host {
   // What any connected replica lacks.
   virtual void set_unknown_features(std::span<const Feature> features) = 0;
   virtual SharedOutcomes& outcomes() = 0;
-  // The locks of transactions over several primaries (locks/record.h), which a promoted replica keeps.
-  virtual void take_lock_record(std::string_view record) = 0;
-  virtual void forget_locks() = 0;
   virtual MemberGate& member_gate() = 0;
   // Replies that wait for the members may leave now.
   virtual void members_advanced() = 0;

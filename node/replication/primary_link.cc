@@ -146,7 +146,6 @@ void PrimaryLink::disconnect(const std::string& why) {
   out_.clear();
   parser_.reset();
   scanned_ = 0;
-  lock_records_.clear();
   receipted_ = -1;
   reading_ = true;
   applier_.drop_transaction();

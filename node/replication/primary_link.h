@@ -153,7 +153,6 @@ class PrimaryLink final : public EventHandler {
 
   // Stream. Bytes are taken out of in_ only at the end of a command outside MULTI, so that a transaction whose end has
   // not come is neither applied, nor acknowledged, nor in our own log.
-  std::vector<std::string> lock_records_;  // of the transaction that is arriving
   size_t scanned_ = 0;  // bytes of in_ that were cut into commands
   dataset::Dealer dealer_;
   dataset::StreamApplier applier_;

@@ -5,7 +5,6 @@
 #include "node/base/log.h"
 #include "node/commands/dialects.h"
 #include "node/commands/log_notes.h"
-#include "node/locks/record.h"
 #include "node/replication/feeder.h"
 #include "node/replication/follower.h"
 #include "node/replication/host.h"
@@ -48,7 +47,6 @@ void PrimaryLink::take_stream() {
   while ((status = parser_.next(in_.view().substr(scanned_), limits)) == resp::ParseStatus::kCommand) {
     if (const auto args = parser_.args(); args.size() == 2 && args[0] == "PING") {
       if (!take_outcomes(args[1], in_.size() - scanned_ - parser_.consumed())) break;
-      if (args[1].starts_with(locks::kRecordPrefix)) lock_records_.emplace_back(args[1]);
       if (const auto record = timelines::parse_epoch_record(args[1])) epoch_record = record;
     }
     if (!parser_.args().empty() && !follower_.has_diverged()) {
@@ -62,8 +60,6 @@ void PrimaryLink::take_stream() {
     if (applier_.in_transaction()) continue;
     boundary = scanned_;
     if (!commands::is_log_note(parser_.args())) last_write = boundary;
-    for (const std::string& record : lock_records_) thread_.node.take_lock_record(record);
-    lock_records_.clear();
   }
   if (boundary != 0) {
     oplog::ReplicationLog& log = thread_.node.replication_log();

@@ -217,7 +217,6 @@ void PrimaryLink::finish_transfer(discard::Permit permit) {
   file_complete_at_.reset();
   (void)node.erase_kept_boot();  // if it stays, it fits only the old files
   node.outcomes().with([](auto& state) { state.kept.forget(); });
-  node.forget_locks();
   node.log_history().set({});
   thread_.report_to_core();
   node.before_full_sync();

@@ -7,7 +7,7 @@ guccho_library(guccho_runtime
           worker/connection/rights.cc worker/connection/waiting_clients.cc worker/dispatch/admission.cc
           worker/dispatch/clients.cc worker/dispatch/dispatch.cc worker/dispatch/transaction.cc
           worker/execution/blocking.cc worker/execution/effects.cc worker/execution/eviction.cc
-          worker/execution/execute.cc worker/execution/node_checks.cc worker/execution/parts.cc
+          worker/execution/execute.cc worker/execution/node_checks.cc
           worker/execution/script.cc worker/execution/script_busy.cc worker/execution/section.cc
           worker/execution/section_jobs.cc worker/execution/transaction_runner.cc worker/execution/unit_end.cc
           worker/execution/owner_commit.cc worker/execution/owner_steps.cc worker/execution/trial.cc
@@ -36,7 +36,7 @@ guccho_library(guccho_runtime
           router/fanout/on_hot_keys.cc
           router/commit/copies.cc router/commit/fiber.cc router/commit/lock_recovery.cc router/commit/scratch.cc
           router/commit/script_fiber.cc router/commit/script_fibers.cc router/commit/span.cc router/commit/span_commit.cc
-          router/commit/span_extend.cc router/commit/span_groups.cc router/commit/span_locks.cc router/commit/span_parts.cc
+          router/commit/span_extend.cc router/commit/span_groups.cc router/commit/span_locks.cc router/commit/span_unlocked.cc
           router/commit/step_calls.cc
           router/transactions/on_each_key.cc router/transactions/on_keys.cc router/transactions/on_spans.cc
           router/transactions/on_transactions.cc router/transactions/peeks.cc router/transactions/span_all_keys.cc

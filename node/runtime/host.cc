@@ -2,7 +2,6 @@
 #include "node/runtime/host.h"
 
 #include "node/base/clock.h"
-#include "node/locks/record.h"
 #include "node/rdb/functions.h"
 #include "node/replication/replication.h"
 #include "node/runtime/control/control.h"
@@ -33,10 +32,6 @@ void Host::release_slots() {
   }
 }
 
-void Host::take_lock_record(std::string_view record) {
-  state_.locks.with([record](locks::LockTable& table) { locks::apply_record(table, record, monotonic_now()); });
-}
-
 Status Host::take_commit_record(std::string_view record) {
   const std::optional<locks::CommitRecord> parsed = locks::parse_commit_record(record);
   if (!parsed) return fail("the record of a transaction is malformed");
@@ -59,10 +54,6 @@ std::vector<std::string> Host::cut_transactions() {
 bool Host::has_locks(const SlotSet& slots) {
   SlotSet kept = state_.routes.current().first->owned;
   return state_.locked_slots().intersects(slots) || ((kept -= slots).empty() && state_.may_be_asked_to_decide());
-}
-
-void Host::forget_locks() {
-  state_.locks.with([](locks::LockTable& table) { table.drop_locks(true, monotonic_now()); });
 }
 
 commands::ReplicationStatus Host::replication_status() const {

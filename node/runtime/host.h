@@ -103,8 +103,6 @@ class Host final : public migration::Host, public replication::Host, public pers
   bool is_setting_copy_aside() const override;
   void before_full_sync() override;
   replication::SharedOutcomes& outcomes() override { return state_.outcomes; }
-  void take_lock_record(std::string_view record) override;
-  void forget_locks() override;
   replication::MemberGate& member_gate() override { return state_.member_gate; }
   void members_advanced() override;
 

@@ -286,8 +286,8 @@ class Figures(Case):
         entry, owner = cluster.servers[:2]
         entry.call("CONFIG", "SET", "router-max-wait", 10000)
         with owner.connect() as link:  # a lock that its coordinator does not know
-            link.pipeline([("CLUSTER", "ROUTER", "HELLO"), ("MULTI", "TRYLOCK", 1, 0, "READ", entry.node_id(), 0),
-                           ("EXISTS", "c"), ("EXEC",)])
+            link.pipeline([("CLUSTER", "ROUTER", "HELLO"), ("MULTI",),
+                           ("MULTI", "TRYLOCK", 1, 0, "READ", entry.node_id(), 0, 0, 0, ""), ("EXISTS", "c"), ("EXEC",)])
         self.client(entry.directives["router-port"]).ask("COPY", "c", "a")
         self.client(entry.directives["router-port"]).ask("EVAL", "redis.call('DEL', KEYS[1]) redis.call('SWAPDB', 0, 1)",
                                                          2, "c", "a")

@@ -8,7 +8,7 @@ namespace {
 
 class LockInDoubt : public testing::Test {
  protected:
-  LockInDoubt() { table_->add(7, {.coordinator = {}, .slots = {Slot(1)}, .tentative = true, .prepared = Prepared{}}); }
+  LockInDoubt() { table_->add(7, {.coordinator = {}, .slots = {Slot(1)}, .prepared = Prepared{}}); }
   void set(Prepared::Doubt doubt) { table_->set_doubt(7, doubt, Instant()); }
   Verdict admit(const Request& request) { return table_->admit(request, Instant()); }
 
@@ -48,16 +48,13 @@ TEST_F(LockInDoubt, ABlockedCommandWaitsForTheDecision) {
 }
 
 TEST_F(LockInDoubt, TheGravestDoubtCounts) {
-  table_->add(8, {.coordinator = {},
-                  .slots = {Slot(2)},
-                  .tentative = true,
-                  .prepared = Prepared{.doubt = Prepared::Doubt::kUnknown}});
+  table_->add(8, {.coordinator = {}, .slots = {Slot(2)}, .prepared = Prepared{.doubt = Prepared::Doubt::kUnknown}});
   set(Prepared::Doubt::kAsking);
   EXPECT_EQ(admit({.waiter = {1}, .slots = {Slot(1), Slot(2)}}), Verdict::kRefuse);
 }
 
 TEST_F(LockInDoubt, ItOutlastsTheLossOfThePrimaryRole) {
-  table_->drop_locks(true, Instant());
+  table_->drop_locks(Instant());
   EXPECT_EQ(table_->holder_of(Slot(1)), 7U);
 }
 

@@ -2,7 +2,6 @@
 #include <gtest/gtest.h>
 
 #include "node/locks/commit_times.h"
-#include "node/locks/record.h"
 #include "tests/sim/lock_world.h"
 
 namespace guccho::sim {
@@ -131,52 +130,6 @@ TEST_F(Reservations, ABlockedCommandThatFindsNothingHoldsNoLockUp) {
   EXPECT_EQ(ask(2, Kind::kTryLock), Verdict::kRefuse);
   table->withdraw({1}, {});
   EXPECT_EQ(ask(2, Kind::kTryLock), Verdict::kGo);
-}
-
-class LockRecords : public testing::Test {
- protected:
-  void apply(const std::string& record) { locks::apply_record(*table_, record, Instant()); }
-  locks::LockTable& table() { return *table_; }
-  static locks::Lock lock_on(std::vector<Slot> slots) {
-    return {.coordinator = Rng(1).node_id(), .slots = std::move(slots)};
-  }
-
- private:
-  std::unique_ptr<locks::LockTable> table_ = std::make_unique<locks::LockTable>();
-};
-
-TEST_F(LockRecords, AReplicaHasTheLockAndItsLastPart) {
-  locks::Lock lock = lock_on({Slot(1), Slot(16383)});
-  apply(locks::record_of_lock(7, lock));
-  lock.part = 2;
-  lock.reply = "*1\r\n$3\r\na b\r\n";
-  apply(locks::record_of_part(7, lock));
-  const locks::Lock* kept = table().find(7);
-  ASSERT_NE(kept, nullptr);
-  EXPECT_EQ(std::tie(kept->coordinator, kept->slots, kept->part, kept->reply),
-            std::tie(lock.coordinator, lock.slots, lock.part, lock.reply));
-  apply(locks::record_of_release(7));
-  EXPECT_TRUE(table().is_idle());
-  EXPECT_FALSE(table().was_ended(7));
-}
-
-TEST_F(LockRecords, ALockMayComeBeforeTheReleaseOfTheLastOne) {
-  apply(locks::record_of_lock(1, lock_on({Slot(1), Slot(2)})));
-  apply(locks::record_of_lock(2, lock_on({Slot(2)})));
-  EXPECT_EQ(table().holder_of(Slot(1)), 1U);
-  apply(locks::record_of_release(1));
-  EXPECT_EQ(table().holder_of(Slot(2)), 2U);
-}
-
-TEST_F(LockRecords, ALockBehindItsEndAndMalformedRecordsChangeNothing) {
-  apply(locks::record_of_end(3));
-  apply(locks::record_of_lock(3, lock_on({Slot(1)})));
-  const std::string good = locks::record_of_lock(4, lock_on({Slot(1)}));
-  for (const std::string& record :
-       {good + " 16384", good.substr(0, 20), std::string("lock "), std::string("lock part 9 1 x")}) {
-    apply(record);
-  }
-  EXPECT_TRUE(table().is_idle());
 }
 
 }  // namespace

@@ -92,7 +92,7 @@ class Router final : public Forwarder {
   ScriptCopier script_copier_{upstreams_, jobs_};
   procedures::CountedReceivers receivers_;
   // commit/ and transactions/
-  LockRecovery lock_recovery_{worker_, {worker_.parts(), worker_.owner_steps(), jobs_}};
+  LockRecovery lock_recovery_{worker_, {worker_.owner_steps(), jobs_}};
   Coordinator coordinator_;
   // pubsub/
   RemoteTracking tracking_{worker_, {worker_.script_inspector(), worker_.locator(), worker_.connections(), worker_.tracker()}};

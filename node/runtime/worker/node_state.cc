@@ -89,7 +89,7 @@ void NodeState::take_role(const cluster::View& view, const routing::RouteTable& 
   if (std::exchange(slot_losses_, view.member_rule.losses) != view.member_rule.losses && leads_) {
     outcomes.with([](auto& state) { state.kept.drop_replies(); });
   }
-  if (!fresh.is_primary) locks.with([](locks::LockTable& table) { table.drop_locks(false, monotonic_now()); });
+  if (!fresh.is_primary) locks.with([](locks::LockTable& table) { table.drop_locks(monotonic_now()); });
   if (member_gate.set_rule(view.member_rule, log.head())) workers.wake_all();
   uint64_t digest = 0;
   for (const SlotSet* slots : {&fresh.owned, &fresh.arriving}) {

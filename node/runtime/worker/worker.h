@@ -41,7 +41,6 @@
 #include "node/runtime/worker/execution/eviction.h"
 #include "node/runtime/worker/execution/execute.h"
 #include "node/runtime/worker/execution/node_checks.h"
-#include "node/runtime/worker/execution/parts.h"
 #include "node/runtime/worker/execution/script_run.h"
 #include "node/runtime/worker/execution/script_runner.h"
 #include "node/runtime/worker/execution/section.h"
@@ -141,7 +140,6 @@ class Worker final : public WorkerState, public migration::Worker, public datase
   Eviction& eviction() { return eviction_; }
   Blocking& blocking() { return blocking_; }
   OwnerSteps& owner_steps() { return owner_steps_; }
-  Parts& parts() { return parts_; }
   SectionJobs& section_jobs() { return section_jobs_; }
   HeldCommands& held() { return held_; }
   Clients& clients() { return clients_; }
@@ -190,9 +188,8 @@ class Worker final : public WorkerState, public migration::Worker, public datase
   Trial trial_{*this, {executor_, eviction_}};
   ScriptRunner scripts_{
       *this, {script_inspector_, locator_, lock_gate_, section_, executor_, eviction_, node_checks_, trial_}};
-  Parts parts_{*this, {lock_gate_}};
   OwnerSteps owner_steps_{*this, {lock_gate_, executor_, node_checks_}};
-  TransactionRunner transaction_runner_{*this, {script_inspector_, executor_, parts_, owner_steps_, trial_}};
+  TransactionRunner transaction_runner_{*this, {script_inspector_, executor_, owner_steps_, trial_}};
   UnitEnd unit_end_{*this, {pubsub_, tracker_, section_, blocking_}};
   SectionJobs section_jobs_{*this, {lock_gate_, connections_, section_, blocking_, unit_end_}};
   // tasks/
@@ -203,7 +200,7 @@ class Worker final : public WorkerState, public migration::Worker, public datase
       {connections_, read_ahead_, pubsub_, tracker_, eviction_, blocking_, unit_end_, task_executor_, held_, router_}};
   // dispatch/
   Transactions transactions_{*this,
-                             {script_inspector_, locator_, lock_gate_, connections_, waiting_, executor_, parts_,
+                             {script_inspector_, locator_, lock_gate_, connections_, waiting_, executor_,
                               owner_steps_, transaction_runner_, section_jobs_, tasks_, router_}};
   Admission admission_{*this,
                        {script_inspector_, locator_, lock_gate_, memory_gate_, output_, waiting_, eviction_,

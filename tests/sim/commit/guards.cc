@@ -12,28 +12,19 @@ void check_guards(World& world) {
   locks::Participant& participant = store->participant;
   const Instant now = Instant() + 30s;
 
-  // A lock of release 0.2.0 takes no step, and outlasts silence, a cut and an erasure.
-  table.add(1, {.coordinator = {}, .slots = {Slot(1)}});
-  expect(!participant.begin_step(1, 1, now));
-  expect(locks::remedy_for(*table.find(1), locks::Use::kSilent, now) == locks::Remedy::kWait);
-  participant.end_unprepared(now);
-  participant.clear(now);
-  expect(table.find(1) != nullptr);
-
   // A step is a sign of life.
-  table.add(2, {.coordinator = {}, .slots = {Slot(2)}, .tentative = true});
+  table.add(2, {.coordinator = {}, .slots = {Slot(2)}});
   expect(participant.begin_step(2, 1, now));
   expect(locks::remedy_for(*table.find(2), locks::Use::kSilent, now) == locks::Remedy::kWait);
 
   // A prepare has its own age, takes no further step, and is listed only for its decider.
   store->carry_out(participant.prepare(2, {.lock = 9, .lineage = 5}, ""), now);
-  expect(table.find(2)->logged);
   expect(locks::remedy_for(*table.find(2), locks::Use::kUsed, now) == locks::Remedy::kWait);
   expect(!participant.begin_step(2, 2, now));
   expect(participant.prepared_for(6).empty());
 
   // Only a prepared lock can be finished with a commit.
-  table.add(3, {.coordinator = {}, .slots = {Slot(3)}, .tentative = true});
+  table.add(3, {.coordinator = {}, .slots = {Slot(3)}});
   expect(participant.finish(3, locks::Decision::kCommitted).writes == locks::Ruling::Writes::kUndo);
 
   // The time in which a coordinator believes "aborted" begins with the prepare.

@@ -35,8 +35,7 @@ void serve_lock(World& world, Node& node, const NodeId& coordinator, const locks
   }
   if (verdict == locks::Verdict::kRefuse)
     return respond({request.kind == locks::Request::Kind::kTryLock ? Reply::Kind::kBusy : Reply::Kind::kNo});
-  if (!store.table.add(
-          id, {.coordinator = coordinator, .slots = request.slots, .since = now, .tentative = true, .confirmed = now}))
+  if (!store.table.add(id, {.coordinator = coordinator, .slots = request.slots, .since = now, .confirmed = now}))
     return respond({Reply::Kind::kNo});
   if (store.participant.lineage() == 0 && writes)
     carry_out(world, node,

@@ -95,7 +95,6 @@ void Shard::full_sync(Node& node) {
   node.saved = primary_->saved;
   node.head = node.saved_at = log_.size();
   node.diverged = false;
-  node.store->table.drop_locks(true, world_.now());
   node.store->load(node.saved, world_.now());
   world_.count(Path::kFullSync);
 }
@@ -141,7 +140,7 @@ void Shard::demote(Node& node) {
   node.held_replies.clear();
   node.waiters.clear();
   node.store->cut(world_.now());
-  node.store->table.drop_locks(false, world_.now());
+  node.store->table.drop_locks(world_.now());
 }
 
 void Shard::lose_all_data() {

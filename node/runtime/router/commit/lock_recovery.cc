@@ -66,7 +66,7 @@ Steps settle_prepared(Job& job, LockId id, const locks::Lock& lock) {
     set_doubt(job, id, answer ? Doubt::kUnknown : Doubt::kOverdue);
 }
 
-Steps remedy_lock(Job& job, LockId id, Parts& parts) {
+Steps remedy_lock(Job& job, LockId id) {
   std::optional<locks::Lock> lock = copy_of_lock(job, id);
   if (!lock) co_return;
   Call call{.message = {.request = encode({"CLUSTER", "ROUTER", "USES", std::to_string(id)})},
@@ -84,12 +84,7 @@ Steps remedy_lock(Job& job, LockId id, Parts& parts) {
   const locks::Remedy remedy = lock ? locks::remedy_for(*lock, use, monotonic_now()) : locks::Remedy::kWait;
   if (remedy == locks::Remedy::kWait || !job.worker.routes().is_primary) co_return;
   if (remedy == locks::Remedy::kAskDecider) co_return co_await settle_prepared(job, id, *lock);
-  if (lock->tentative) co_return co_await end_own_lock(job, id, Part::Step::kGiveUp);
-  if (node.pauses.holds(job.worker.now(), true)) co_return;
-  log::warning("A lock of a transaction over several primaries ends without node {}, its coordinator",
-               call.node.view());
-  job.worker.stats().locks_ended.add();
-  parts.end_lock(id);
+  co_await end_own_lock(job, id, Part::Step::kGiveUp);
 }
 
 // The IDs that some nodes have named. A node that did not answer has no entry.
@@ -145,7 +140,7 @@ void LockRecovery::step(Instant now) {
 }
 
 Steps LockRecovery::check_lock(Job& job, LockId id) {
-  co_await remedy_lock(job, id, uses_.parts);
+  co_await remedy_lock(job, id);
   checked_.erase(id);
 }
 

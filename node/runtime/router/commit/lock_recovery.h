@@ -1,5 +1,5 @@
 // A primary's own jobs about older locks and decisions, on worker 0. locks/recovery.h has the rules. The jobs end a
-// tentative lock by a step to this node itself, so that the lock's workers do it.
+// lock by a step to this node itself, so that the lock's workers do it.
 #pragma once
 
 #include <set>
@@ -7,14 +7,12 @@
 #include "node/locks/lock.h"
 #include "node/runtime/router/forwarding/job.h"
 #include "node/runtime/worker/execution/owner_steps.h"
-#include "node/runtime/worker/execution/parts.h"
 
 namespace guccho::runtime {
 
 class LockRecovery {
  public:
   struct Uses {
-    Parts& parts;
     OwnerSteps& owner_steps;
     Jobs& jobs;
   };

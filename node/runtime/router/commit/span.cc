@@ -63,11 +63,11 @@ void Span::reset() {
   state_ = State::kGood;
   extensions_ = 0;
   covered_slots_ = 0;
-  drops_indexes = cannot_lock_ = locked_ = tentative_ = written_ = reply_lost_ = false;
+  drops_indexes = cannot_lock_ = locked_ = written_ = false;
 }
 
 void Span::give_up(Cause cause, std::string_view error) {
-  if (tentative_ && state_ == State::kFailed) return;
+  if (locked_ && state_ == State::kFailed) return;
   state_ = State::kFailed;
   cause_ = cause;
   failure_ = written_ && !error.starts_with("UNCERTAIN")
@@ -86,7 +86,7 @@ void Span::count_attempt() const {
   const std::array aborts = {&stats.aborts_conflict, &stats.aborts_lock_lost, &stats.aborts_misprediction,
                              &stats.aborts_refused,  &stats.aborts_limit,     &stats.aborts_killed};
   if (is_good()) return stats.transaction_commits.add();
-  if (cause_ != Cause::kUncertain && !written_) aborts[std::to_underlying(cause_)]->add();
+  if (cause_ != Cause::kUncertain) aborts[std::to_underlying(cause_)]->add();
 }
 
 Steps Span::attempt(const Body& body) {
@@ -94,8 +94,7 @@ Steps Span::attempt(const Body& body) {
   job.outlives_client = locked_ = true;
   co_await lock();
   if (is_good()) co_await body(*this);
-  if (is_good() && tentative_) co_await commit();
-  if (is_good() && !tentative_) co_await send_parts(true);
+  if (is_good()) co_await commit();
   for (Group& group : groups_) unlock(group);
   for (const uint32_t node : wrote_at_) job.note_write_at(node);
   copies_.reset();
@@ -110,7 +109,7 @@ Steps Span::run(const Body& body) {
     co_await attempt(body);
     if (state_ != State::kRepeat) co_return;
     // Conflicts end by themselves, since a later attempt locks all slots.
-    if (cause_ != Cause::kConflict || !tentative_) ++failures;
+    if (cause_ != Cause::kConflict) ++failures;
     if (job.is_abandoned() || failures == kMostAttempts) {
       co_return give_up(cause_,
                         "TRYAGAIN The transaction over several primaries was undone again and again, and nothing was "
@@ -131,7 +130,7 @@ Steps Span::run_once(const Body& body) {
 Steps Span::run_unlocked(const Body& body) {
   reset();
   co_await body(*this);
-  co_await send_parts(true);
+  co_await send_unlocked();
 }
 
 // ---- commands ----
@@ -142,7 +141,6 @@ commands::Part Span::part_for(const Group& group, Part::Step step, Part::Need ne
           .lock = group.lock,
           .number = group.parts,
           .coordinator = job.view().self().id,
-          .tentative = tentative_ && step != Part::Step::kCheck,
           .clock = clock_ + group.clock_skew};
 }
 
@@ -159,7 +157,7 @@ size_t Span::group_of(Slot slot) {
 bool Span::may_copy(size_t bytes) {
   constexpr size_t kUncheckedBytes = size_t{256} << 10;
   constexpr size_t kCopies = 3;
-  if (!tentative_ || bytes < kUncheckedBytes || has_room_for(kCopies * bytes)) return true;
+  if (!locked_ || bytes < kUncheckedBytes || has_room_for(kCopies * bytes)) return true;
   give_up(Cause::kLimit, kNoRoomAtCoordinator);
   return false;
 }
@@ -221,11 +219,10 @@ Steps Span::use(Database db, resp::Version version) {
   pending_kind_ = wanted_;
 }
 
-Steps Span::judge(Slot slot, uint32_t command_flags, std::string& refusal) {
-  if (!tentative_) co_return co_await judge_at_others(slot, command_flags, refusal);
+const std::string& Span::refusal_at(Slot slot, uint32_t command_flags) {
   const Group& group = groups_[group_of(slot)];
   const bool is_writable = group.write_refusal.empty();
-  refusal = is_writable && (command_flags & commands::kDenyOom) != 0 ? group.memory_refusal : group.write_refusal;
+  return is_writable && (command_flags & commands::kDenyOom) != 0 ? group.memory_refusal : group.write_refusal;
 }
 
 }  // namespace guccho::runtime

@@ -24,7 +24,7 @@ namespace guccho::runtime {
 using Words = std::span<const std::string_view>;
 
 inline bool may_span_primaries(const WorkerState& worker) {
-  return worker.config().router_span_primaries && worker.routes().keeps_outcomes;
+  return worker.config().router_span_primaries && worker.routes().commits;
 }
 
 // Whether single commands take part in the locks: see the directive router-atomic-commands.
@@ -71,8 +71,6 @@ class Span {
 
   // ---- within the body ----
 
-  // False: the span has no locks, or a member runs release 0.2.0. Each write is then final when it has run.
-  bool is_tentative() const { return tentative_; }
   // Locks the slots of these keys too, unless that takes a long wait. See holds(). The next attempt locks them first.
   Steps extend(Words keys);
   // Takes the primary lock of each owner, or ends the attempt. The next attempt takes those locks first. Further slots
@@ -103,12 +101,12 @@ class Span {
     add_command(slot, words, {.place = &sum, .is_sum = true});
   }
   // Commands whose replies the copies have told may stay behind.
-  Steps flush() { return tentative_ ? send_steps(false) : send_parts(false); }
-  Steps flush_all() { return tentative_ ? send_steps(true) : send_parts(false); }
+  Steps flush() { return locked_ ? send_steps(false) : send_unlocked(); }
+  Steps flush_all() { return locked_ ? send_steps(true) : send_unlocked(); }
   // As flush_all(). The owners announce the changes of RESTORE and DEL as this event, or with class 0 not at all.
   Steps flush_as_event(uint32_t event_class, std::string_view event);
   // As flush_all(). The commands run at the commit and get no replies, and no others may follow.
-  Steps flush_deferred() { return tentative_ ? send_steps(true, std::string(Part::kDeferred)) : flush_all(); }
+  Steps flush_deferred() { return send_steps(true, std::string(Part::kDeferred)); }
   // Whether enough commands wait for one step. An owner's other clients run between steps.
   bool is_full() const;
   // For the commands that are added from now on.
@@ -122,17 +120,14 @@ class Span {
   Database db() const { return wanted_.db; }
   resp::Version version() const { return wanted_.version; }
 
-  // The error with which the slot's owner refuses a command of these flags. Empty: none. Where writes are final, all
-  // owners are asked.
-  Steps judge(Slot slot, uint32_t command_flags, std::string& refusal);
+  // The error with which the slot's owner refuses a command of these flags. Empty: none.
+  const std::string& refusal_at(Slot slot, uint32_t command_flags);
   // Ends the transaction with this error.
   void give_up(Cause cause, std::string_view error);
 
   State state() const { return state_; }
   bool is_good() const { return state_ == State::kGood; }
   bool has_effects() const;
-  // Whether a write is final already.
-  bool has_written() const { return written_; }
   // The error for the client.
   const std::string& failure() const { return failure_; }
   // A slot moves key by key, or the nodes' user lacks the right to take locks. Only with `has_fallback`.
@@ -169,9 +164,7 @@ class Span {
     uint64_t parts = 0;
     Message pending = {.commands = 0, .transaction = true};
     std::vector<Awaited> replies = {};
-    bool sent_twice = false;  // the pending part
 
-    // Of a tentative lock.
     uint64_t lineage = 0;
     int64_t covered_slots = 0;  // by its primary lock
     UnixMillis asked_at = {};
@@ -212,7 +205,6 @@ class Span {
 
   // span_extend.cc
   std::optional<size_t> group_at_owner(Slot slot);
-  Steps extend_tentative(Words keys);
 
   // span_commit.cc
   static void ask_for_copies(const Group& group, Part& part, Message& message);
@@ -225,15 +217,8 @@ class Span {
   Steps tell_decision(const locks::Commit& course);
   Steps commit();
 
-  // span_parts.cc
-  Steps send_parts(bool last);
-  Call call_of_part(Group& group, bool last);
-  // False: the part is to be sent again.
-  bool take_result(Group& group, const Call& call, bool last);
-  static void answer_all(Group& group, std::string_view reply);
-  Steps lock_again(Group& group, Millis longest);
-  Steps extend_final(Slot slot);
-  Steps judge_at_others(Slot slot, uint32_t command_flags, std::string& refusal);
+  // span_unlocked.cc
+  Steps send_unlocked();
 
   const std::string rights_;  // Message::proxy_exec
   std::map<Slot, Part::Need> needs_;
@@ -259,13 +244,7 @@ class Span {
   std::string failure_;
   bool cannot_lock_ = false;
   bool locked_ = false;
-  bool tentative_ = false;
-
-  // Where writes are final.
-  Part::Need judged_ = Part::Need::kRead;  // the next part is refused where such a command would be
-  Instant locked_at_{};
-  bool written_ = false;
-  bool reply_lost_ = false;
+  bool written_ = false;  // without locks, so the write is final
 };
 
 }  // namespace guccho::runtime

@@ -1,4 +1,4 @@
-// The steps of a span with tentative locks: its commands, and the rounds of locks::Commit.
+// The steps of a span with locks: its commands, and the rounds of locks::Commit.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -93,7 +93,7 @@ Steps Span::send_steps(bool all, std::string detail) {
 }
 
 Steps Span::flush_as_event(uint32_t event_class, std::string_view event) {
-  return tentative_ ? send_steps(true, fmt::format("{}{} {}", Part::kAsEvent, event_class, event)) : flush_all();
+  return send_steps(true, fmt::format("{}{} {}", Part::kAsEvent, event_class, event));
 }
 
 Steps Span::send_round(Commit& course, const locks::Decider& decider, const std::vector<Slot>& writers) {

@@ -22,19 +22,13 @@ std::optional<size_t> Span::group_at_owner(Slot slot) {
   return std::nullopt;
 }
 
-Steps Span::extend(Words keys) {
-  if (is_good() && tentative_) co_return co_await extend_tentative(keys);
-  for (const std::string_view key : keys) {
-    if (is_good() && !holds(key_slot(key))) co_await extend_final(key_slot(key));
-  }
-}
-
 // These locks are out of order, so a wait could be part of a cycle. A young attempt begins again instead, and an older
 // one waits for a limited time.
-Steps Span::extend_tentative(Words keys) {
+Steps Span::extend(Words keys) {
   constexpr uint32_t kYoungExtensions = 8;
   constexpr uint32_t kMostConflicts = 6;
   constexpr Millis kFirstWait{40};
+  if (!is_good()) co_return;
   const Part::Need kept = std::min(groups_.front().need, Part::Need::kKeep);
   std::map<size_t, std::vector<Slot>> further;
   for (Group& group : groups_) group.to_copy.clear();
@@ -78,7 +72,7 @@ Steps Span::extend_tentative(Words keys) {
 
 bool Span::can_lock_all() const {
   const RouteTable& routes = job.worker.routes();
-  return tentative_ && routes.isolates && job.view().slots->assigned == kSlotCount &&
+  return routes.isolates && job.view().slots->assigned == kSlotCount &&
          std::ranges::all_of(routes.shard_slots, [&](Slot slot) { return is_reachable(*job.view().owner_of(slot)); });
 }
 
@@ -87,7 +81,6 @@ Steps Span::extend_to_all() {
   if (!is_good() || holds_all()) co_return;
   wants_all_ = true;
   ++extensions_;
-  if (!tentative_) co_return give_up(Cause::kRefused, "TRYAGAIN A member runs an older release");
   for (const Slot slot : job.worker.routes().shard_slots) {
     const std::optional<size_t> at = group_at_owner(slot);
     if (!at) co_return;

@@ -22,7 +22,7 @@ constexpr Millis kLongestSlowGroup{250};
 // Those who arrive meanwhile wait for the next group, since the span's clock is older than they are.
 Steps SpanGroups::run_members(Span& span, const Queue& queue, Instant asked) {
   for (Waiter* member : queue) member->state = Waiter::State::kWaits;
-  const size_t count = span.is_tentative() ? std::min(queue.size(), kMostMembers) : 1;
+  const size_t count = std::min(queue.size(), kMostMembers);
   const Instant now = monotonic_now();
   const Instant end = now + std::clamp(std::chrono::floor<Millis>(now - asked), kLongestGroup, kLongestSlowGroup);
   for (size_t i = 0; i < std::min(count, queue.size()); ++i) {
@@ -77,8 +77,7 @@ Steps SpanGroups::lead(Span& span, const Key& key, Queue& queue) {
 
 Steps SpanGroups::run(Span& span, const Span::Body& body) {
   Job& job = span.job;
-  if (span.needs_.size() > kMostSharedSlots || !job.worker.routes().commits || job.routed_for.id != 0)
-    co_return co_await span.run(body);
+  if (span.needs_.size() > kMostSharedSlots || job.routed_for.id != 0) co_return co_await span.run(body);
   const auto place = queues_.try_emplace({span.needs_, span.caller.db, span.caller.resp, span.caller.user.get()}).first;
   Queue& queue = place->second;
   Waiter self{span, body};

@@ -30,7 +30,8 @@ Steps send_unlock(Job& job) {
 }
 
 bool forbids_locks(const Call& refused) {
-  if (read_refusal(refused.reply).kind == RefusalKind::kAsk) return true;
+  if (read_refusal(refused.reply).kind == RefusalKind::kAsk || refused.reply.contains(commands::kOlderMember))
+    return true;
   return refused.state == Call::State::kDone &&
          (!refused.marked || without_abort(resp::text_of(refused.reply)).starts_with("NOPERM"));
 }
@@ -66,9 +67,8 @@ bool Span::form_groups(std::string& obstacle) {
     for (const Slot slot : group.slots) group_of_[slot] = groups_.size();
     groups_.push_back(std::move(group));
   }
-  tentative_ = job.worker.routes().commits;
   copies_.reset();
-  if (!tentative_ || !predicts_) return true;
+  if (!predicts_) return true;
   copies_.emplace(job, caller);
   for (const std::string& key : copied_keys_) groups_[group_of(key_slot(key))].to_copy.push_back(key);
   return true;
@@ -91,7 +91,7 @@ Call Span::call_about_lock(Group& group, Part::Step step, std::span<const Slot> 
             .node = group.node};
   call.kind = {.purpose = extensions_ == 0 ? Purpose::kLocks : Purpose::kSteps, .db = copies_ ? caller.db : Database()};
   Part part = part_for(group, step, is_new ? group.need : std::min(group.need, Part::Need::kKeep));
-  part.bytes = is_new && !written_ ? group.bytes : 0;
+  part.bytes = is_new ? group.bytes : 0;
   part.number = is_new ? 0 : 1;
   if (wants_all_) part.detail = Part::kWholePrimary;
   ask_for_copies(group, part, call.message);
@@ -100,7 +100,6 @@ Call Span::call_about_lock(Group& group, Part::Step step, std::span<const Slot> 
 }
 
 void Span::take_grant(Group& group, const Call& call) {
-  if (!tentative_) return;
   resp::Elements grant(call.reply);
   group.lineage = static_cast<uint64_t>(resp::integer_of(grant.next()));
   const std::string_view write_refusal = resp::text_of(grant.next());
@@ -182,7 +181,6 @@ Steps Span::ask_for_locks(std::span<Group> groups, const Acquisition::Step& step
 
 // The time is read now, so it is later than each expiry that an owner has carried out.
 void Span::note_all_held() {
-  locked_at_ = job.upstreams.now();
   clock_ = wall_now();
   if (copies_) copies_->set_time(clock_);
   for (Group& group : groups_) group.to_copy.clear();
@@ -192,6 +190,10 @@ Steps Span::lock() {
   std::string obstacle;
   std::vector<Acquisition::Answer> answers;
   for (uint32_t pauses = 0; is_good(); ++pauses) {
+    if (!job.worker.routes().commits) {
+      cannot_lock_ = has_fallback;
+      co_return give_up(Cause::kRefused, commands::kOlderMember);
+    }
     if (form_groups(obstacle)) {
       Acquisition course(groups_.size(), pauses);
       for (; is_good() && course.step().kind != Acquisition::Step::Kind::kPause; course.advance(answers)) {

@@ -10,9 +10,8 @@
 namespace guccho::runtime {
 
 Call step_at_owner(Slot slot, const commands::Part& part) {
-  Call call{.message = {.request = encode({"EXISTS", name_in_slot(slot)})},
-            .route = Route(slot),
-            .purpose = part.tentative ? Purpose::kSteps : Purpose::kParts};
+  Call call{
+      .message = {.request = encode({"EXISTS", name_in_slot(slot)})}, .route = Route(slot), .purpose = Purpose::kSteps};
   call.message.open_with(part);
   return call;
 }
@@ -24,7 +23,6 @@ Call step_at_node(const Job& job, const NodeId& node, commands::Part::Step step,
                           .need = commands::Part::Need::kKeep,
                           .lock = lock,
                           .coordinator = job.view().self().id,
-                          .tentative = true,
                           .detail = std::move(detail)});
   return call;
 }

@@ -10,7 +10,7 @@ namespace guccho::runtime {
 
 // For Job::at_owner().
 Call step_at_owner(Slot slot, const commands::Part& part);
-// For Job::at_node(). The step is about a tentative lock.
+// For Job::at_node().
 Call step_at_node(const Job& job, const NodeId& node, commands::Part::Step step, uint64_t lock,
                   std::string detail = {});
 

@@ -153,7 +153,7 @@ Steps Job::at_owners(std::span<Call> calls) {
     const Instant began = upstreams.now();
     for (Call* call : open) {
       const cluster::NodeView* node = call->route.next_node(view());
-      call->message.kept = call->message.writes && !call->message.repeatable;
+      call->message.kept = call->message.writes;
       const bool paused_here = node == &view().self() && worker.node().pauses.holds(worker.now(), call->message.writes);
       if (node != nullptr && !paused_here) send(*call, *node);
     }

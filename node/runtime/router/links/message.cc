@@ -26,9 +26,9 @@ void Message::describe(ScriptInspector& inspector, const commands::CommandSpec& 
 void Message::open_with(const commands::Part& part) {
   const std::vector<std::string> words = commands::words_of(part);
   transaction = true;
-  opening = part.tentative ? resp::kMultiRequest : "";
+  opening = part.is_about_lock() ? resp::kMultiRequest : "";
   opening += encode(std::vector<std::string_view>(words.begin(), words.end()));
-  commands += part.tentative ? 1 : 0;
+  commands += part.is_about_lock() ? 1 : 0;
 }
 
 size_t Message::write_to(resp::Buffer& out, bool asking) const {

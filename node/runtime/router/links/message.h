@@ -24,8 +24,7 @@ struct Message {
   size_t commands = 1;  // in `request`
   bool transaction = false;
   bool writes = false;
-  bool kept = false;        // the node is asked for its outcome if the link breaks
-  bool repeatable = false;  // the node knows by itself whether it has run
+  bool kept = false;  // the node is asked for its outcome if the link breaks
   bool script = false;
   bool checks_rights = false;                          // commands::checks_rights_itself, of it or of a command in it
   commands::RoutedClient client = {};                  // for client-side caching

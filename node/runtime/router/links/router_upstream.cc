@@ -103,8 +103,7 @@ void Upstream::greet(const cluster::NodeView& node, bool is_self) {
 }
 
 bool Upstream::wants_numbers() const {
-  const bool writes =
-      kind_.purpose == Purpose::kCommands || kind_.purpose == Purpose::kParts || kind_.purpose == Purpose::kTurns;
+  const bool writes = kind_.purpose == Purpose::kCommands || kind_.purpose == Purpose::kTurns;
   return writes && !listener_ && pool_.retries_writes();
 }
 

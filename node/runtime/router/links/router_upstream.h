@@ -31,11 +31,10 @@ enum class Purpose : uint8_t {
   kQuestions,  // that must not wait behind paused writes
   kReplicaReads,
   kAgedReads,  // see Session::wants_ages
-  // Of transactions over several primaries. A request for a lock may wait for memory, and a part must not wait behind
-  // it.
+  // Of transactions over several primaries. A request for a lock may wait for memory, and a step must not wait behind
+  // it. The outcomes of both are not kept.
   kLocks,
-  kParts,
-  kSteps,  // of tentative locks, whose outcomes are not kept
+  kSteps,
   kPeeks,  // see peeks.h
   kTurns,  // commands for which a peek has reserved a key. They must not wait behind those that wait for them
 };

@@ -24,8 +24,7 @@ Steps ask_primaries(Span& span, Words args, std::string& reply) {
   errand.set_command(spec, args, Slot());
   errand.errand = Job::Errand{.caller = {.resp = span.version(), .db = span.db()}, .done = done};
   while (reply.empty()) co_await job.sleep();
-  if (span.is_tentative() && is_error_reply(reply) && !reply.starts_with("-ERR"))
-    span.give_up(Span::Cause::kRefused, resp::text_of(reply));
+  if (is_error_reply(reply) && !reply.starts_with("-ERR")) span.give_up(Span::Cause::kRefused, resp::text_of(reply));
 }
 
 Steps unlink_silently(Span& span, Words keys) {
@@ -59,7 +58,7 @@ Steps clear_database(Span& span, Database db) {
 }  // namespace
 
 Steps read_all_keys(Span& span, const SpanCommand& c) {
-  if (span.is_tentative() && isolates_commands(span.job.worker)) co_await span.extend_to_all();
+  if (isolates_commands(span.job.worker)) co_await span.extend_to_all();
   co_await ask_primaries(span, c.args, c.reply);
   if (!span.is_good()) co_return;
   if (c.spec.fanout == commands::Fanout::kListKeys) span.note_listed(c.reply);

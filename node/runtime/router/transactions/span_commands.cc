@@ -69,20 +69,18 @@ SpanCommand::SpanCommand(const commands::CommandSpec& its_spec, Words its_args, 
 
 Steps run_in_span(Span& span, const SpanCommand& command) {
   // Any script may reach other keys than it declares.
-  if (span.is_tentative() && command.spec.spanning == commands::Spanning::kScript)
-    co_return co_await spanning::script(span, command);
+  if (command.spec.spanning == commands::Spanning::kScript) co_return co_await spanning::script(span, command);
   co_await span.use(span.db(), span.version());
   if (reads_all_keys(command.spec)) co_return co_await spanning::read_all_keys(span, command);
   if (clears_all_keys(command.spec)) co_return co_await spanning::clear_all_keys(span, command);
-  if (span.is_tentative() && sorts_on_copies(span, command)) co_return co_await spanning::combine(span, command);
+  if (sorts_on_copies(span, command)) co_return co_await spanning::combine(span, command);
   const Slot first = command.keys.empty() ? span.any_slot() : command.slot(0);
   const auto is_with_first = [&](const commands::KeyPosition& key) {
     return span.group_of(key_slot(command.args[key.index])) == span.group_of(first);
   };
   if (std::ranges::all_of(command.keys, is_with_first)) co_return span.add(first, command.args, &command.reply);
   // Only RESTORE can stand for the event of STORE.
-  if (span.is_tentative() && command.spec.spanning == commands::Spanning::kSort &&
-      span.job.worker.config().notify_keyspace_events != 0)
+  if (command.spec.spanning == commands::Spanning::kSort && span.job.worker.config().notify_keyspace_events != 0)
     co_return co_await spanning::combine(span, command);
   co_await spanning_way_of(command.spec)(span, command);
 }

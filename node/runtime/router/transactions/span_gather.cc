@@ -23,7 +23,7 @@ std::vector<std::string_view> restore_words(std::string_view key, const Dumped& 
 
 // A limit of the cluster is no error of the command's own, so it undoes the whole transaction.
 bool has_failed(Span& span, const SpanCommand& c, std::string_view reply) {
-  if (span.is_tentative() && span.is_good() && (reply.starts_with("-OOM") || reply.starts_with("-CROSSSLOT")))
+  if (span.is_good() && (reply.starts_with("-OOM") || reply.starts_with("-CROSSSLOT")))
     span.give_up(Span::Cause::kLimit, resp::text_of(reply));
   const bool is_error = is_error_reply(reply);
   if (is_error) c.reply = reply;

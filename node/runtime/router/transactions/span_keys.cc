@@ -112,8 +112,8 @@ Steps check_groups(Span& span, const SpanCommand& c, Scratch& scratch) {
 Steps by_key(Span& span, const SpanCommand& c) {
   if (lacks_value(c)) co_return;
   const auto width = static_cast<size_t>(c.spec.key_step);
-  // These commands go with the next step. A tentative MSET can fail only together with its transaction.
-  if (c.spec.fanout != commands::Fanout::kValues && (span.is_tentative() || c.spec.fanout != commands::Fanout::kOk)) {
+  // These commands go with the next step. MSET can fail only together with its transaction.
+  if (c.spec.fanout != commands::Fanout::kValues) {
     const bool counts = c.spec.fanout != commands::Fanout::kOk;
     c.reply = counts ? ":0\r\n" : "+OK\r\n";
     for (const auto& [group, words] : split_by_group(span, c, c.args[0], width))
@@ -123,7 +123,6 @@ Steps by_key(Span& span, const SpanCommand& c) {
   const Shares shares(span, c, c.args[0], width, c.args.last(c.spec.shared_arguments()));
   co_await span.flush();
   if (!shares.error().empty()) co_return void(c.reply = shares.error());
-  if (c.spec.fanout == commands::Fanout::kOk) co_return void(c.reply = "+OK\r\n");
   std::map<size_t, resp::Elements> values;
   for (const auto& [group, reply] : shares.by_group) values.emplace(group, reply);
   c.reply = fmt::format("*{}\r\n", c.keys.size());

@@ -93,11 +93,11 @@ class ScriptDriver {
   // undone.
   void refuse(std::string_view error, std::string& reply) {
     reply = error_reply_of(error);
-    if (span_.is_tentative() && (span_.in_exec || span_.has_effects())) span_.give_up(Span::Cause::kRefused, error);
+    if (span_.in_exec || span_.has_effects()) span_.give_up(Span::Cause::kRefused, error);
   }
   Steps ask_all_primaries(const commands::CommandSpec& spec, Words args, std::string& reply);
   Steps lock_keys(const SpanCommand& command);
-  Steps judge_write(const SpanCommand& command);
+  void judge_write(const SpanCommand& command);
 
   Span& span_;
   const FoundScript& found_;
@@ -133,18 +133,16 @@ Steps ScriptDriver::lock_keys(const SpanCommand& command) {
 }
 
 // As in Redis, a script without flags needs memory only if its first write does.
-Steps ScriptDriver::judge_write(const SpanCommand& command) {
+void ScriptDriver::judge_write(const SpanCommand& command) {
   const bool is_plain = (found_.flags & scripting::kCompatible) != 0;
   if (!has_written_)
     needs_memory_ = is_plain ? command.spec.has(commands::kDenyOom) : !found_.has(scripting::kAllowOom);
-  if (!span_.is_tentative() && (!is_plain || span_.has_written())) co_return;
   const uint32_t flags = command.spec.flags & (needs_memory_ ? ~0U : ~uint32_t{commands::kDenyOom});
   std::string refusal;
   for (size_t i = 0; i < command.keys.size() && refusal.empty(); ++i) {
     if ((command.keys[i].flags & commands::kKeyRO) != 0 && command.spec.spanning != commands::Spanning::kStreams)
       continue;
-    co_await span_.judge(command.slot(i), flags, refusal);
-    if (!span_.is_tentative()) break;
+    refusal = span_.refusal_at(command.slot(i), flags);
   }
   refusal.empty() ? void(has_written_ = true) : refuse(refusal, command.reply);
 }
@@ -155,17 +153,14 @@ Steps ScriptDriver::serve(const ScriptFiber::Command& asked, std::string& reply)
   const bool read_only = found_.call.read_only || found_.has(scripting::kNoWrites);
   std::string error = why_script_may_not(node_, span_.caller, spec, asked.args, read_only);
   if (error.empty() && spec->scope == Scope::kRefused) error = commands::kNoClusterSupport;
-  if (error.empty() && !span_.is_tentative() && commands::has_patterns_beyond_slot(*spec, asked.args))
-    error = routing::kNeedsOnePrimary;
   if (!error.empty()) co_return void(reply = error_reply_of(error));
   if (spec->role == commands::Role::kSelect) co_return co_await select_in_span(span_, asked.args, reply);
   span_.use_later(span_.db(), asked.version);
   if (spec->scope == Scope::kAllShards || spec->scope == Scope::kOnePrimary)
     co_return co_await ask_all_primaries(*spec, asked.args, reply);
-  if (!span_.is_tentative()) co_await span_.use(span_.db(), asked.version);
   const SpanCommand command(*spec, asked.args, reply);
   co_await lock_keys(command);
-  if (reply.empty() && spec->has(commands::kWrite)) co_await judge_write(command);
+  if (reply.empty() && spec->has(commands::kWrite)) judge_write(command);
   if (!reply.empty()) co_return;
   co_await run_in_span(span_, command);
   co_await span_.flush();
@@ -182,7 +177,6 @@ Steps ScriptDriver::look_at_time() {
     busy_->yields = true;
     node_.busy_scripts.add(busy_);
   }
-  if (busy_ && span_.has_written()) busy_->begin_write();
   if (busy_ && busy_->killed()) span_.give_up(Span::Cause::kKilled, "ERR " + std::string(busy_->kill_text()));
   if (now - began_ >= kLongestScript)
     span_.give_up(Span::Cause::kLimit, "ERR A script on keys of several primaries may run for 30 s at most");
@@ -199,7 +193,7 @@ Steps script(Span& span, const SpanCommand& c) {
   std::unique_ptr<ScriptFiber> fiber = span.fibers.take(job);
   // Each running script ends within this time.
   const Instant end = monotonic_now() + kLongestScript;
-  for (; !fiber && (span.has_written() || monotonic_now() < end); fiber = span.fibers.take(job)) co_await job.sleep();
+  for (; !fiber && monotonic_now() < end; fiber = span.fibers.take(job)) co_await job.sleep();
   if (!fiber)
     co_return span.give_up(Span::Cause::kLimit,
                            "TRYAGAIN Too many scripts on keys of several primaries are running; nothing was written");
@@ -220,7 +214,7 @@ Steps script(Span& span, const SpanCommand& c) {
   span.in_script = false;
   c.reply = fiber->take_reply();
   span.fibers.give_back(job, std::move(fiber));
-  if (span.is_tentative() && is_error_reply(c.reply) && c.reply.contains(scripting::kNoRoomForScript))
+  if (is_error_reply(c.reply) && c.reply.contains(scripting::kNoRoomForScript))
     span.give_up(Span::Cause::kLimit, scripting::kNoRoomForScript);
   span.use_later(db, version);
 }

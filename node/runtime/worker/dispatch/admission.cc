@@ -122,8 +122,7 @@ struct Pause : Check {
         node_.pauses.holds(worker_.now(), effect) || (uses_.node_checks.are_writes_throttled() && effect) ||
         uses_.node_checks.waits_for_bus(d.flags | spec.flags) || (worker_.cannot_probe() && uses_data(d));
     // A router's link carries the steps of many transactions, so each refuses for itself.
-    const bool is_step = c.transaction.part.takes_lock() || c.transaction.part.tentative ||
-                         (c.trusted_router && spec.role == Role::kMulti);
+    const bool is_step = c.transaction.part.is_about_lock() || (c.trusted_router && spec.role == Role::kMulti);
     if ((is_pausable(c) && waits && !is_step) || (is_about_data(spec) && node_.fence.is_up())) {
       uses_.waiting.pause_client(c, spec.has(commands::kBlocking));
       if (node_.fence.is_up()) uses_.output.note_fenced();  // to be released as soon as it falls

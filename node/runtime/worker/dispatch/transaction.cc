@@ -114,12 +114,16 @@ void Transactions::run_command(Connection& c, const Dispatch& d) {
   worker_.stats().commands[spec.id].record(0);
   if (spec.role == commands::Role::kMulti) {
     const std::optional<commands::Part> part = commands::parse_part(args);
-    if (c.transaction.active && !(part && part->tentative))
+    if (c.transaction.active && !(part && part->is_about_lock()))
       return fail_command(worker_, c, spec, "ERR MULTI calls can not be nested");
+    if (part && part->step == commands::Part::Step::kRetired) {
+      c.transaction.active = c.transaction.poisoned = true;  // else the step's commands would run one by one
+      return fail_command(worker_, c, spec, commands::kOlderMember);
+    }
     if (part) {
       if (part->step != commands::Part::Step::kCheck) end_transaction(c);
       c.transaction.part = *part;
-      c.transaction.flags_of_any = uses_.parts.flags_of(*part);
+      c.transaction.flags_of_any = uses_.owner_steps.flags_of(*part);
     }
     c.transaction.active = true;
     reply.ok();
@@ -175,7 +179,7 @@ ExecPlan Transactions::plan_exec(const Connection& c) {
       target.several_workers |= uses_.script_inspector.reaches_far(caller, target.reach, *q.spec, views_of(q));
     }
   }
-  if (transaction.part.tentative) uses_.owner_steps.plan(transaction.part, target.slot.has_value(), needs);
+  if (transaction.part.is_about_lock()) uses_.owner_steps.plan(transaction.part, target.slot.has_value(), needs);
   if (plan.session) needs(worker_.index());
   plan.worker = target.several_workers ? worker_.index() : worker.value_or(worker_.index());
   return plan;
@@ -205,7 +209,7 @@ void Transactions::run_exec(Connection& c, std::span<const std::string_view> arg
   auto job = std::make_unique<ExecJob>();
   job->queue = std::move(c.transaction.queue);
   job->watch = watch_of(c.transaction);
-  job->effect = has_effect(c.transaction.flags_of_any) && !c.transaction.part.tentative;  // a step waits for no pause
+  job->effect = has_effect(c.transaction.flags_of_any) && !c.transaction.part.is_about_lock();  // a step waits for no pause
   job->watched = std::move(c.transaction.watched_keys);
   job->part = c.transaction.part;
   if (plan.forward) return forward_exec(c, args[0], std::move(job), target);

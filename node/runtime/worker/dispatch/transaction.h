@@ -19,7 +19,6 @@
 #include "node/runtime/worker/core/worker_message.h"
 #include "node/runtime/worker/core/worker_state.h"
 #include "node/runtime/worker/execution/execute.h"
-#include "node/runtime/worker/execution/parts.h"
 #include "node/runtime/worker/execution/section_jobs.h"
 #include "node/runtime/worker/execution/transaction_runner.h"
 #include "node/runtime/worker/lookup/locate.h"
@@ -38,7 +37,6 @@ class Transactions {
     ConnectionTable& connections;
     WaitingClients& waiting;
     Executor& executor;
-    Parts& parts;
     OwnerSteps& owner_steps;
     TransactionRunner& transaction_runner;
     SectionJobs& section_jobs;

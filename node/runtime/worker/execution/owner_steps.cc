@@ -36,6 +36,15 @@ std::string defer_writes(const ExecJob& job, Database db, Tentative& tentative) 
 
 }  // namespace
 
+// The end of a prepared lock goes into the log.
+uint32_t OwnerSteps::flags_of(const Part& part) {
+  const auto is_prepared = [&](locks::LockTable& table) {
+    return table.find(part.lock) != nullptr && table.find(part.lock)->prepared;
+  };
+  const bool logs = part.step == Part::Step::kUnlock && node_.locks.with(is_prepared);
+  return commands::flags_of(part.need) | (logs ? commands::kMayReplicate : 0U);
+}
+
 void OwnerSteps::plan(const Part& part, bool has_keys, const std::function<void(uint16_t)>& needs) {
   for (uint16_t i = 0; part.takes_primary_lock() && i < node_.workers.size(); ++i) needs(i);
   if (node_.workers.size() == 1 || (has_keys && !part.ends_lock())) return;
@@ -93,9 +102,7 @@ std::string_view OwnerSteps::grant(SharedLocks::State& state, const Part& part, 
     return {};
   }
   const Instant now = monotonic_now();
-  if (!state.table.add(
-          part.lock,
-          {.coordinator = part.coordinator, .slots = slots, .since = now, .tentative = true, .confirmed = now}))
+  if (!state.table.add(part.lock, {.coordinator = part.coordinator, .slots = slots, .since = now, .confirmed = now}))
     return commands::kLockEnded;
   state.tentative[part.lock] = std::make_unique<Tentative>(Tentative::Of::kLock);
   state.grants += writes ? 1 : 0;
@@ -122,7 +129,7 @@ std::string OwnerSteps::take_lock(const ExecJob& job, const commands::Caller& ca
   const bool writes = job.part.need != Part::Need::kRead;
   const std::vector<Slot> slots = uses_.lock_gate.request_of(caller, job.queue, {}, job.part).slots;
   if (slots.empty()) return "ERR A lock needs a key";
-  if (!worker_.routes().commits) return "TRYAGAIN A member runs an older release";
+  if (!worker_.routes().commits) return std::string(commands::kOlderMember);
   // Eviction skips locked slots, so it must come first.
   const std::string_view no_memory = writes ? uses_.node_checks.node_refusal(commands::kDenyOom) : "";
   if (writes && job.part.number == 0) {

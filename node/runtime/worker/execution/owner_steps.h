@@ -32,6 +32,8 @@ class OwnerSteps {
   };
   OwnerSteps(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
+  // The flags that the step adds to those of its commands.
+  uint32_t flags_of(const commands::Part& part);
   // Calls `needs` with the workers that the step needs beside those of its keys.
   void plan(const commands::Part& part, bool has_keys, const std::function<void(uint16_t)>& needs);
   // No unit of the log may be open. `run_queue` runs the commands and writes their reply to `out`.

@@ -38,14 +38,16 @@ void TransactionRunner::execute_exec(const ExecJob& job, commands::Caller caller
   caller.in_exec = true;
   caller.may_block = false;
   const auto run = [&] { run_queue(job, caller, session, out); };
-  if (job.part.tentative) {
+  if (job.part.is_about_lock()) {
     uses_.owner_steps.execute(job, caller, out, run);
+  } else if (job.part) {
+    reply.ok();  // the watch holds
   } else if (uses_.script_inspector.has_trials(caller) && !job.watch && has_script(job.queue) &&
              can_be_undone(job.queue)) {
     run_trial(job, caller, session, out);
   } else {
-    worker_.log_batch().begin_unit(job.part ? LogBatch::Wrap::kIfSeveral : LogBatch::Wrap::kAlways);
-    job.part ? uses_.parts.execute(job, caller, out, run) : run();
+    worker_.log_batch().begin_unit(LogBatch::Wrap::kAlways);
+    run();
     worker_.log_batch().end_unit();
   }
   show_exec();

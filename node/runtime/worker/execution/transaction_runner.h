@@ -7,7 +7,6 @@
 #include "node/runtime/worker/core/worker_state.h"
 #include "node/runtime/worker/execution/execute.h"
 #include "node/runtime/worker/execution/owner_steps.h"
-#include "node/runtime/worker/execution/parts.h"
 #include "node/runtime/worker/execution/trial.h"
 #include "node/runtime/worker/lookup/script_inspector.h"
 
@@ -18,7 +17,6 @@ class TransactionRunner {
   struct Uses {
     ScriptInspector& script_inspector;
     Executor& executor;
-    Parts& parts;
     OwnerSteps& owner_steps;
     Trial& trial;
   };
