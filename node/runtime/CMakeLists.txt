@@ -46,7 +46,7 @@ guccho_library(guccho_runtime
           router/pubsub/remote_tracking.cc
           router/search/cluster_catalog.cc router/search/on_indexes.cc router/search/on_queries.cc router/search/procedures.cc
           router/search/search_job.cc
-          router/router.cc
+          router/choice.cc router/router.cc
   DEPS guccho_acl guccho_base guccho_bus guccho_cluster guccho_commands guccho_config guccho_dataset guccho_discard
        guccho_files guccho_locks guccho_machine guccho_memory guccho_metrics guccho_migration guccho_net guccho_oplog guccho_outcomes
        guccho_hotkeys guccho_persistence guccho_pubsub guccho_rdb guccho_search guccho_indexer

@@ -1,4 +1,4 @@
-// Which way a command of the router port takes.
+// Takes a command of the router port along the way that was chosen for it.
 #include "node/runtime/router/router.h"
 
 #include <algorithm>
@@ -7,7 +7,6 @@
 #include "node/commands/connection/sentinel.h"
 #include "node/commands/permission.h"
 #include "node/commands/text.h"
-#include "node/routing/cross_slot.h"
 #include "node/runtime/router/forwarding/client.h"
 #include "node/runtime/router/search/procedures.h"
 #include "node/runtime/router/transactions/procedures.h"
@@ -18,28 +17,27 @@
 namespace guccho::runtime {
 
 using commands::CommandSpec;
-using commands::Fanout;
-using commands::Preparation;
 using commands::Reach;
 using commands::Scope;
-using commands::ScopeRule;
 
 namespace {
 
-std::string_view refusal_of(const CommandSpec& spec) {
-  if (spec.group == "cluster") return commands::kNoClusterSupport;
-  return "ERR This command is about the data of one node and is not served on the router port; send it to the cluster "
-         "port of each node";
+using ScriptHabits = std::vector<std::shared_ptr<scripting::Habits>>;
+
+ScriptHabits habits_in(ScriptInspector& scripts, std::span<const commands::QueuedCommand> queue) {
+  ScriptHabits all;
+  for (const commands::QueuedCommand& q : queue) {
+    if (auto habits = commands::is_script_call(*q.spec) ? scripts.habits_of({}, *q.spec, views_of(q)) : nullptr)
+      all.push_back(std::move(habits));
+  }
+  return all;
 }
 
-// While a slot moves key by key, some of its keys are at the target already.
-bool has_all_keys(const RouteTable& routes) {
-  const cluster::View& view = *routes.view;
-  if (!routes.has_one_primary || !std::ranges::all_of(view.slots->migrating, &cluster::SlotTable::Moving::whole)) {
-    return false;
-  }
-  const cluster::NodeIndex owner = view.slots->owner[routes.shard_slots.front().value];
-  return owner == 0 || owner == view.self().primary;
+// Whether a transaction's scripts make it run in a span, wherever their declared keys lie.
+bool begins_with_locks(std::span<const commands::QueuedCommand> queue, const ScriptHabits& habits, bool watches) {
+  // A trial that is undone would have used the watch up.
+  return has_script(queue) &&
+         (watches || !can_be_undone(queue) || std::ranges::any_of(habits, &scripting::Habits::begins_with_locks));
 }
 
 // Whether the command is a CLIENT CACHING that fits the client's mode. It holds for the rest of its transaction.
@@ -64,182 +62,128 @@ Router::Router(Worker& worker)
 
 // ---- choosing ----
 
-// Empty: it goes into a lane if it has keys, and else runs here.
-Procedure Router::procedure_of(const CommandSpec& spec, std::span<const std::string_view> args, Reach reach) {
-  if (spec.scope == Scope::kEachKey) return reach == Reach::kSlot ? nullptr : with_state(procedures::each_key, coordinator_);
-  if (spec.scope == Scope::kKeys) {
-    if (spec.has(commands::kBlocking)) return with_state(procedures::blocking, coordinator_);
-    if (spec.role == commands::Role::kWatch) return with_state(procedures::watch, coordinator_);
-    if (reach == Reach::kSlot && !is_script_without_keys(spec, args)) return nullptr;
-    return with_state(procedures::whole, coordinator_);
-  }
-  if (spec.search != commands::SearchAction::kNone) return with_state(procedures::search_command, catalog_);
-  if (Procedure own = procedures::of_fanout(spec.fanout)) return own;
-  if (spec.scope == Scope::kAllShards) return procedures::write_to_all;
-  if (spec.rule == ScopeRule::kOrder) return procedures::order;
-  if (spec.scope != Scope::kAnyShard && spec.scope != Scope::kOnePrimary) return nullptr;
-  return with_state(procedures::whole, coordinator_);
-}
+class Router::Facts final : public RouteFacts {
+ public:
+  Facts(Router& router, const Connection& c, const CommandSpec& spec, std::span<const std::string_view> args)
+      : router_(router), c_(c), spec_(spec), args_(args) {}
 
-Procedure Router::procedure_for(const CommandSpec& spec, std::span<const std::string_view> args,
-                                const Target& target) {
-  if (spec.has(commands::kNeedsBus)) return procedures::publish_at_member;
-  if (!target.spans_primaries || !may_span() || spec.scope != Scope::kKeys || spec.role == commands::Role::kWatch) {
-    return procedure_of(spec, args, target.reach);
+  Scripts scripts() const override {
+    if (!inspector_.has_trials()) return {};
+    if (spec_.role == commands::Role::kExec) {
+      const commands::Transaction& transaction = c_.transaction;
+      queued_ = habits_in(inspector_, transaction.queue);
+      return {.begin_with_locks = begins_with_locks(transaction.queue, queued_, !transaction.watched_keys.empty())};
+    }
+    own_ = commands::is_script_call(spec_) ? inspector_.habits_of({}, spec_, args_) : nullptr;
+    return own_ ? Scripts{own_->begins_with_locks(), own_->may_span()} : Scripts();
   }
-  return with_state(spec.has(commands::kBlocking) ? procedures::blocking_across : procedures::across, coordinator_);
+  bool knows_script(std::string_view sha) const override { return inspector_.evaluator().by_sha(sha) != nullptr; }
+  bool has_busy_script() const override { return router_.worker_.node().busy_scripts.any(); }
+  bool knows_receivers(std::string_view channel) const override {
+    return router_.receivers_asked(c_.id, channel) ||
+           router_.worker_.node().bus_outbox.is_informed(router_.upstreams_.now());
+  }
+  bool needs_relay() const override { return !Relay::topics_of(spec_, args_).empty(); }
+  bool has_lane(Slot slot) const override { return router_.lanes_.hold(c_, slot); }
+  bool has_written_elsewhere() const override { return !c_.routed.wrote_at.empty() || c_.routed.lost_writes; }
+  bool names_client_of_other_node() const override {
+    return spec_.handler == commands::handlers::client_tracking ? procedures::redirects_to_other_node(c_, args_)
+                                                                : !procedures::names_clients_here(c_, spec_, args_);
+  }
+  bool sets_shared_directive() const override { return procedures::sets_shared_directive(args_); }
+  bool asks_only_for_functions() const override { return c_.replica_hello.functions_only; }
+
+  // The scripts that the choice has asked about run now.
+  void note_routed() const {
+    if (own_) own_->note_routed();
+    for (const auto& habits : queued_) habits->note_routed();
+  }
+
+ private:
+  Router& router_;
+  const Connection& c_;
+  const CommandSpec& spec_;
+  std::span<const std::string_view> args_;
+  ScriptInspector& inspector_ = router_.worker_.script_inspector();
+  mutable std::shared_ptr<scripting::Habits> own_;
+  mutable ScriptHabits queued_;
+};
+
+Procedure Router::procedure_of(JobKind job, const CommandSpec& spec) {
+  switch (job) {
+    case JobKind::kEachKey:
+      return with_state(procedures::each_key, coordinator_);
+    case JobKind::kWhole:
+      return with_state(procedures::whole, coordinator_);
+    case JobKind::kBlocking:
+      return with_state(procedures::blocking, coordinator_);
+    case JobKind::kWatch:
+      return with_state(procedures::watch, coordinator_);
+    case JobKind::kAcross:
+      return with_state(procedures::across, coordinator_);
+    case JobKind::kBlockingAcross:
+      return with_state(procedures::blocking_across, coordinator_);
+    case JobKind::kSearch:
+      return with_state(procedures::search_command, catalog_);
+    case JobKind::kFanout:
+      return procedures::of_fanout(spec.fanout);
+    case JobKind::kWriteToAll:
+      return procedures::write_to_all;
+    case JobKind::kOrder:
+      return procedures::order;
+    case JobKind::kPublishAtMember:
+      return procedures::publish_at_member;
+    case JobKind::kFetchScript:
+      return procedures::fetch_script;
+    case JobKind::kCountReceivers:
+      return with_state(procedures::count_receivers, receivers_);
+    case JobKind::kOpenRelay:
+      return with_state(procedures::open_relay, relay_);
+    case JobKind::kNone:
+      break;
+  }
+  return nullptr;
 }
 
 Forwarder::Way Router::choose(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
                               Target& target, bool queueing) {
+  using Kind = RouteChoice::Kind;
   chosen_replica_ = nullptr;
-  const bool prepared = jobs_.take_prepared(c.id);
-  if (target.spans_primaries && may_span()) {
-    target = {.slot = target.slot, .reach = target.reach, .elsewhere = true, .spans_primaries = true};
+  const Facts facts(*this, c, spec, args);
+  RouteChoice choice = choose_route({.client = c,
+                                     .spec = spec,
+                                     .args = args,
+                                     .routes = worker_.routes(),
+                                     .facts = facts,
+                                     .may_span = may_span(),
+                                     .is_queued = queueing,
+                                     .has_outstanding = c.has_outstanding(),
+                                     .is_prepared = jobs_.take_prepared(c.id)},
+                                    std::move(target));
+  target = std::move(choice.target);
+  if (choice.runs()) {
+    facts.note_routed();
+    return run_choice(c, spec, args, choice.kind, target);
   }
-  const bool fits_span = may_span_all_keys(spec, worker_.routes()) && may_span();
-  const bool needs_all =
-      spec.scope == Scope::kOnePrimary || (queueing && spec.scope == Scope::kAllShards && !fits_span);
-  if (needs_all && !worker_.routes().has_one_primary && !worker_.routes().shard_slots.empty()) {
-    target = {.nowhere_whole = true, .refusal = Refusal::other(routing::kNeedsOnePrimary)};
-  }
-  if (worker_.view().forgotten && spec.has(commands::kNeedsBus)) {
-    if (!spec.subscribes && !queueing) return Way::kAway;
-    // After an error reply, ioredis forgets its channels. After a closed connection, it subscribes at another node.
-    c.close_after_reply = true;
-    return Way::kLater;
-  }
-  if (const std::string_view error = refusal_by_rule(c, spec, args, queueing); !error.empty()) {
-    target = {.refusal = Refusal::other(error)};
-    return Way::kHere;
-  }
-  // In a transaction, the error of CLUSTER is a part of EXEC's reply.
-  const bool refused = spec.scope == Scope::kRefused && !(queueing && spec.group == "cluster");
-  if (refused) target = {.refusal = Refusal::other(refusal_of(spec))};
-  if (refused || (target.nowhere_whole && (queueing || spec.scope != Scope::kEachKey))) return Way::kHere;
-  if (const Procedure first = prepared ? nullptr : preparation(c, spec, args, queueing)) {
-    return prepare(c, first, spec, args, Slot());
-  }
-  // What is queued for another node does not depend on the state of this one.
-  if (queueing) return target.elsewhere || !worker_.routes().is_primary ? Way::kAway : Way::kHere;
+  if (choice.kind == Kind::kPrepared) return prepare(c, procedure_of(choice.job, spec), spec, args, Slot());
+  if (choice.kind == Kind::kRefused || choice.kind == Kind::kQueuedHere) return Way::kHere;
+  c.close_after_reply |= choice.kind == Kind::kClosed;
+  return choice.kind == Kind::kQueuedAway || choice.kind == Kind::kMember ? Way::kAway : Way::kLater;
+}
+
+Forwarder::Way Router::run_choice(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
+                                  RouteChoice::Kind kind, Target& target) {
   if (spec.has(commands::kBlocking)) jobs_.note_blocking(c.id);
-  if (target.reach != Reach::kSlot && c.has_outstanding()) return Way::kLater;
-  if (!spec.plain && !plan_scripts(c, spec, args, target)) return Way::kLater;
   if (const std::optional<Way> way = choose_replica(c, spec, args, target)) return *way;
-  if (!leaves(c, spec, args, target)) return Way::kHere;
-  if (!target.spans_primaries && procedure_of(spec, args, target.reach) == nullptr)
-    return enter_lane(c, spec, target.slot);
+  if (kind == RouteChoice::Kind::kHere) return Way::kHere;
+  if (kind == RouteChoice::Kind::kLane) return enter_lane(c, spec, target.slot);
   return c.has_outstanding() ? Way::kLater : Way::kAway;
-}
-
-bool Router::begins_with_locks(std::span<const commands::QueuedCommand> queue, bool watches) {
-  ScriptInspector& scripts = worker_.script_inspector();
-  if (!scripts.has_trials() || !has_script(queue)) return false;
-  // A trial that is undone would have used the watch up.
-  return watches || !can_be_undone(queue) || std::ranges::any_of(queue, [&](const commands::QueuedCommand& q) {
-           const auto habits =
-               commands::is_script_call(*q.spec) ? scripts.habits_of({}, *q.spec, views_of(q)) : nullptr;
-           if (habits) habits->note_routed();
-           return habits && habits->begins_with_locks();
-         });
-}
-
-// False: the script must wait for the connection's earlier commands, since it may use their keys.
-bool Router::plan_scripts(const Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
-                          Target& target) {
-  ScriptInspector& scripts = worker_.script_inspector();
-  if (target.spans_primaries || !scripts.has_trials()) return true;
-  bool spans =
-      spec.role == commands::Role::kExec && begins_with_locks(c.transaction.queue, !c.transaction.watched_keys.empty());
-  if (const auto habits = commands::is_script_call(spec) ? scripts.habits_of({}, spec, args) : nullptr) {
-    spans = habits->begins_with_locks();
-    target.runs_alone = habits->may_span();
-    if ((spans || target.runs_alone) && c.has_outstanding()) return false;
-    habits->note_routed();
-  }
-  if (!spans) return true;
-  const Slot slot = target.slot.value_or(worker_.routes().shard_slots.front());
-  target = {.slot = slot, .reach = target.reach, .elsewhere = true, .spans_primaries = true};
-  return true;
-}
-
-// Empty: no rule of the command's record refuses it.
-std::string_view Router::refusal_by_rule(const Connection& c, const CommandSpec& spec,
-                                         std::span<const std::string_view> args, bool queueing) {
-  if (spec.rule == ScopeRule::kOrder && queueing && leaves(c, spec, args, {})) {
-    return "ERR This command goes to all nodes of the cluster, which a transaction cannot do; send it outside of MULTI";
-  }
-  if (queueing && spec.handler == commands::handlers::client_tracking && !worker_.routes().is_alone &&
-      procedures::redirects_to_other_node(c, args)) {
-    return "ERR REDIRECT names a client of another node, which a transaction cannot look up; send it outside of MULTI";
-  }
-  // All primaries have the same functions.
-  if (spec.rule == ScopeRule::kWholeCopy && !c.replica_hello.functions_only && !has_all_keys(worker_.routes())) {
-    return "ERR This node has only a part of the cluster's keys, so the router port gives no copy; take one at the "
-           "cluster port of each primary";
-  }
-  return {};
-}
-
-// The job that must come before the command. Null: none.
-Procedure Router::preparation(const Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
-                              bool queueing) {
-  if (spec.plain || worker_.routes().is_alone) return nullptr;
-  if (spec.preparation == Preparation::kFetchScript) {
-    const bool known = worker_.script_inspector().evaluator().by_sha(args[spec.parent != nullptr ? 2 : 1]) != nullptr;
-    return known ? nullptr : procedures::fetch_script;
-  }
-  if (queueing) return nullptr;
-  if (spec.preparation == Preparation::kCountReceivers) {
-    const bool is_counted = receivers_asked(c.id, args[1]) || worker_.node().bus_outbox.is_informed(upstreams_.now());
-    return is_counted ? nullptr : with_state(procedures::count_receivers, receivers_);
-  }
-  const bool subscribes = spec.preparation == Preparation::kOpenRelay && c.authenticated;
-  return subscribes && !Relay::topics_of(spec, args).empty() ? with_state(procedures::open_relay, relay_) : nullptr;
 }
 
 Forwarder::Way Router::prepare(Connection& c, const Procedure& procedure, const CommandSpec& spec,
                                std::span<const std::string_view> args, Slot slot) {
   if (!c.has_outstanding()) start(procedure, c, c.replies.reserve(), spec, args, slot);
   return Way::kLater;
-}
-
-// Whether this node cannot answer by itself.
-bool Router::leaves(const Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
-                    const Target& target) {
-  const RouteTable& routes = worker_.routes();
-  switch (spec.scope) {
-    case Scope::kKeys:
-    case Scope::kEachKey:
-      if (!target.slot) return false;
-      if (target.elsewhere || target.nowhere_whole) return true;
-      // A transaction runs where its watch is.
-      if (spec.is_about_transaction()) {
-        if (c.transaction.watches_elsewhere || c.transaction.watch_broken) return c.transaction.watches_elsewhere;
-      }
-      return target.route_at_owner || lanes_.hold(c, *target.slot);
-    case Scope::kAllShards:
-      return !routes.serves_all || (spec.waits_for_copies() && (!c.routed.wrote_at.empty() || c.routed.lost_writes)) ||
-             (spec.group == "scripting" && !routes.is_alone);
-    case Scope::kOnePrimary:
-      return !routes.serves_all;
-    case Scope::kAnyShard:
-      return routes.home_slot.has_value();
-    case Scope::kAllNodes:
-      if (routes.is_alone || procedure_of(spec, args, target.reach) == nullptr) return false;
-      if (spec.fanout == Fanout::kListClients || spec.fanout == Fanout::kKillClients ||
-          spec.fanout == Fanout::kUnblockClient)
-        return !procedures::names_clients_here(c, spec, args);
-      if (spec.fanout == Fanout::kKillScript) return !worker_.node().busy_scripts.any();
-      return spec.fanout != Fanout::kSetConfig || procedures::sets_shared_directive(args);
-    case Scope::kNode:
-      return spec.fanout == Fanout::kRole && !routes.is_alone;
-    case Scope::kConnection:
-    case Scope::kRefused:
-    case Scope::kUnset:
-      break;
-  }
-  return false;
 }
 
 // Nothing: it goes to the primary.
@@ -298,7 +242,7 @@ void Router::forward(Connection& c, uint64_t sequence, const CommandSpec& spec, 
   Lanes::Extras extras{.replica = std::exchange(chosen_replica_, nullptr)};
   if (c.tracking && c.router) tracking_.remember(c, spec, args, reads_count, extras.client);
   const Slot slot = target.slot.value_or(worker_.routes().home_slot.value_or(Slot()));
-  if (const Procedure procedure = procedure_for(spec, args, target)) {
+  if (const Procedure procedure = procedure_of(job_for(spec, args, target, may_span()), spec)) {
     start(procedure, c, sequence, spec, args, slot).routed_for = extras.client;
     return;
   }
@@ -359,7 +303,11 @@ void Router::take_back(uint64_t client, uint64_t sequence, std::string_view requ
   const bool reads_count = c->tracking && !c->tracking->broadcast;
   if (!exec) return forward(*c, sequence, spec, args, worker_.locator().find_target(caller, spec, args), reads_count);
   Target target = worker_.locator().find_target(caller, exec->queue, {});
-  target.spans_primaries |= begins_with_locks(exec->queue, false);
+  if (ScriptInspector& scripts = worker_.script_inspector(); scripts.has_trials()) {
+    const ScriptHabits habits = habits_in(scripts, exec->queue);
+    target.spans_primaries |= begins_with_locks(exec->queue, habits, false);
+    for (const auto& each : habits) each->note_routed();
+  }
   start_exec(with_state(procedures::exec, coordinator_), *c, sequence, std::move(exec), target, reads_count);
 }
 

@@ -1,6 +1,6 @@
-// The router port of one worker: it makes the cluster look like one server. By the command's scope (commands/scope.h)
-// and its keys it chooses one of three ways: this node serves it as on the cluster port, it goes into a lane (lanes.h),
-// or it becomes a job (job.h). A job on keys of several primaries runs in a span (span.h).
+// The router port of one worker: it makes the cluster look like one server. A command takes one of three ways
+// (choice.h): this node serves it as on the cluster port, it goes into a lane (lanes.h), or it becomes a job (job.h). A
+// job on keys of several primaries runs in a span (span.h).
 //
 // Replies come in the order sent. A command that was not executed waits up to router-max-wait for a node that serves
 // it. The outcome of a write whose reply was lost with the connection is inquired (inquiries.h). A read is sent again.
@@ -9,6 +9,7 @@
 // takes them along (proxy_exec.h).
 #pragma once
 
+#include "node/runtime/router/choice.h"
 #include "node/runtime/router/commit/lock_recovery.h"
 #include "node/runtime/router/fanout/procedures.h"
 #include "node/runtime/router/fanout/script_copier.h"
@@ -55,24 +56,17 @@ class Router final : public Forwarder {
   bool may_span() const override { return may_span_primaries(worker_); }
 
  private:
-  // Whether a transaction's scripts make it run in a span, wherever their declared keys lie.
-  bool begins_with_locks(std::span<const commands::QueuedCommand> queue, bool watches);
-  Procedure procedure_of(const commands::CommandSpec& spec, std::span<const std::string_view> args, commands::Reach reach);
-  std::string_view refusal_by_rule(const Connection& c, const commands::CommandSpec& spec,
-                                   std::span<const std::string_view> args, bool queueing);
-  Procedure preparation(const Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
-                        bool queueing);
+  class Facts;
+
+  // Empty for JobKind::kNone.
+  Procedure procedure_of(JobKind job, const commands::CommandSpec& spec);
+  Way run_choice(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
+                 RouteChoice::Kind kind, Target& target);
   Way prepare(Connection& c, const Procedure& procedure, const commands::CommandSpec& spec,
               std::span<const std::string_view> args, Slot slot);
-  Procedure procedure_for(const commands::CommandSpec& spec, std::span<const std::string_view> args,
-                          const Target& target);
-  bool leaves(const Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
-              const Target& target);
   std::optional<Way> choose_replica(Connection& c, const commands::CommandSpec& spec,
                                     std::span<const std::string_view> args, Target& target);
   Way enter_lane(Connection& c, const commands::CommandSpec& spec, std::optional<Slot> slot);
-  bool plan_scripts(const Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
-                    Target& target);
   void tell_sentinel_clients(const cluster::View& view);
   void forward(Connection& c, uint64_t sequence, const commands::CommandSpec& spec,
                std::span<const std::string_view> args, const Target& target, bool reads_count);
