@@ -28,7 +28,7 @@ guccho_library(guccho_runtime
           control/control_publish.cc control/state_writer.cc state/bus_outbox.cc state/cursors.cc
           state/shard_query.cc
           router/links/inquiries.cc router/links/message.cc router/links/route.cc router/links/router_reply.cc
-          router/links/router_upstream.cc router/links/upstreams.cc
+          router/links/outages.cc router/links/router_upstream.cc router/links/upstreams.cc
           router/forwarding/client.cc router/forwarding/job.cc router/forwarding/lanes.cc router/forwarding/replica_reads.cc
           router/fanout/info_totals.cc router/fanout/on_channels.cc router/fanout/on_clients.cc router/fanout/on_info.cc
           router/fanout/on_logs.cc router/fanout/on_nodes.cc router/fanout/on_scan.cc router/fanout/on_scripts.cc

@@ -358,7 +358,7 @@ void Router::client_gone(uint64_t client) {
 
 void Router::flush() {
   for (bool has_sent = true; has_sent; has_sent = upstreams_.flush()) {
-    while (jobs_.run()) {
+    while (jobs_.run() || lanes_.fail_given_up()) {
     }
     // A forwarded command may publish, and its message must reach the other workers behind those of this turn.
     if (worker_.mailbox().has_news()) worker_.share_results();

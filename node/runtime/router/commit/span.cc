@@ -124,6 +124,7 @@ Steps Span::run(const Body& body) {
 
 Steps Span::run_once(const Body& body) {
   conflicts_ = 3;  // so it waits for a further lock
+  can_repeat_ = false;
   return attempt(body);
 }
 
@@ -177,6 +178,7 @@ void Span::add_command(Slot slot, Words words, Awaited awaited) {
   ++group.pending.commands;
   group.pending.describe(job.uses.script_inspector, spec, words);
   if (has_effect(spec.flags)) group.written_bytes += group.pending.request.size() - before;
+  group.may_take_long |= !spec.plain && spec.scope != commands::Scope::kEachKey;
   group.publishes |= spec.has(commands::kPubsub) && has_effect(spec.flags);
   if (std::optional<std::string> predicted = copies_ ? copies_->run(spec, words, db(), version()) : std::nullopt) {
     group.replies.push_back({.predicted = has_effect(spec.flags) ? *predicted : ""});
@@ -202,7 +204,7 @@ void Span::Group::clear_pending() {
   pending = {.commands = 0, .transaction = true};
   replies.clear();
   to_copy.clear();
-  is_awaited = false;
+  may_take_long = is_awaited = false;
 }
 
 bool Span::has_effects() const {

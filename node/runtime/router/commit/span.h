@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -174,7 +175,8 @@ class Span {
     std::vector<std::string> to_copy = {};  // keys
     uint64_t written_bytes = 0;
     bool publishes = false;
-    bool is_awaited = false;  // a pending command has a place for its reply
+    bool may_take_long = false;  // a pending command
+    bool is_awaited = false;     // a pending command has a place for its reply
 
     bool is_full() const;
     void clear_pending();
@@ -198,7 +200,10 @@ class Span {
   void take_grant(Group& group, const Call& call);
   Steps ask_for_locks(std::span<Group> groups, const locks::Acquisition::Step& step,
                       std::vector<locks::Acquisition::Answer>& answers, std::string& obstacle);
+  Steps probe_stalled_owners(uint32_t pauses, bool& all_answer, std::string& obstacle);
+  Steps acquire(uint32_t pauses, bool& is_held, std::string& obstacle);
   bool covers_wanted_slots();
+  bool needs_shard_given_up() const;
   void take_copies(const Group& group, std::string_view reply);
   void unlock(Group& group);
   void forget_lock(Group& group);
@@ -209,6 +214,8 @@ class Span {
   // span_commit.cc
   static void ask_for_copies(const Group& group, Part& part, Message& message);
   Call call_of_step(Group& group, Part::Step step, std::string detail = {});
+  // How long the other owners keep their locks for the sake of one that does not answer its step.
+  Millis step_patience() const;
   void note_failure(const Call& call);
   bool take_replies(Group& group, const Call& call);
   Steps send_steps(bool all, std::string detail = {});
@@ -228,6 +235,9 @@ class Span {
   bool wants_all_ = false;    // each lock is a primary lock
   uint32_t conflicts_ = 0;    // attempts that could not lock a further slot
   uint32_t lost_places_ = 0;  // waits for a lock that timed out
+  uint32_t silent_steps_ = 0;
+  bool can_repeat_ = true;
+  std::set<NodeId> refusers_;  // the owners that could not grant their last lock, other than for a conflict
 
   // Of one attempt.
   std::vector<Group> groups_;  // in the order of locking

@@ -48,7 +48,21 @@ Call Span::call_of_step(Group& group, Part::Step step, std::string detail) {
   return call;
 }
 
+// Silence after a short step means that the owner is stalled. Each further attempt waits twice as long.
+Millis Span::step_patience() const {
+  constexpr Millis kFirstPatience{1000};
+  constexpr size_t kLongRequest = size_t{64} << 10;
+  constexpr uint32_t kMostDoublings = 4;
+  const auto is_long = [](const Group& g) { return g.may_take_long || g.pending.request.size() > kLongRequest; };
+  if (!can_repeat_ || std::ranges::any_of(groups_, is_long)) return kLongestStep;
+  return kFirstPatience * (1 << std::min(silent_steps_, kMostDoublings));
+}
+
 void Span::note_failure(const Call& call) {
+  if (call.state == Call::State::kUnknown) {
+    job.upstreams.outages().set_stalled(call.node, true);
+    silent_steps_ += is_good() ? 1 : 0;
+  }
   if (call.reply == kReplyTooLarge) return give_up(Cause::kLimit, kNoRoomAtCoordinator);
   const std::string error(without_abort(job.failure(call)));
   if (call.state != Call::State::kDone || call.keys_apart || error == commands::kLockEnded)
@@ -79,6 +93,7 @@ bool Span::take_replies(Group& group, const Call& call) {
 Steps Span::send_steps(bool all, std::string detail) {
   std::vector<Group*> due;
   std::vector<Call> calls;
+  const Millis patience = step_patience();
   all = all || is_full();  // the owners then work side by side
   for (Group& group : groups_) {
     if (!is_good()) group.clear_pending();
@@ -88,7 +103,7 @@ Steps Span::send_steps(bool all, std::string detail) {
   }
   if (calls.empty()) co_return;
   job.renew_deadline();
-  co_await job.at_nodes(calls, kLongestStep);
+  co_await job.at_nodes(calls, patience);
   for (size_t i = 0; i < calls.size(); ++i) take_replies(*due[i], calls[i]);
 }
 
@@ -100,6 +115,7 @@ Steps Span::send_round(Commit& course, const locks::Decider& decider, const std:
   using enum Commit::Message;
   std::vector<size_t> asked;
   std::vector<Call> calls;
+  Millis patience = step_patience();
   asked.reserve(groups_.size());
   calls.reserve(groups_.size());
   for (size_t i = 0; i < groups_.size(); ++i) {
@@ -110,10 +126,11 @@ Steps Span::send_round(Commit& course, const locks::Decider& decider, const std:
     if (message == kRun && !group.replies.empty()) calls.push_back(call_of_step(group, Part::Step::kPart));
     if (message == kPrepare) calls.push_back(call_of_step(group, Part::Step::kPrepare, locks::print_decider(decider)));
     if (message == kDecide) calls.push_back(call_of_step(group, Part::Step::kDecide, locks::print_slots(writers)));
+    if (message == kDecide) patience = kLongestStep;  // the other locks are prepared, and must stay in any case
     asked.resize(calls.size(), i);
   }
   job.renew_deadline();
-  co_await job.at_nodes(calls, kLongestStep);
+  co_await job.at_nodes(calls, patience);
   std::vector<Commit::Answer> answers;
   for (size_t i = 0; i < calls.size(); ++i) {
     Group& group = groups_[asked[i]];

@@ -48,7 +48,7 @@ Steps Span::extend(Words keys) {
   const bool waits = ++extensions_ > kYoungExtensions || conflicts_ > 1;
   std::vector<Call> calls;
   for (const auto& [at, slots] : further) calls.push_back(call_about_lock(groups_[at], Part::Step::kTryLock, slots));
-  co_await job.at_nodes(calls, job.worker.config().router_max_wait);
+  co_await job.at_nodes(calls, std::min(step_patience(), job.worker.config().router_max_wait));
   Call* call = calls.data();
   for (const auto& [at, slots] : further) {
     Group& group = groups_[at];
@@ -93,7 +93,7 @@ Steps Span::extend_to_all() {
     group.to_copy.clear();
     calls.push_back(call_about_lock(group, Part::Step::kTryLock, std::span(group.slots).first(1)));
   }
-  co_await job.at_nodes(calls, job.worker.config().router_max_wait);
+  co_await job.at_nodes(calls, std::min(step_patience(), job.worker.config().router_max_wait));
   for (size_t i = 0; i < calls.size(); ++i) {
     if (resp::text_of(calls[i].reply) == commands::kLockBusy) repeat(Cause::kConflict, commands::kLockBusy);
     calls[i].ok() ? take_grant(groups_[i], calls[i]) : note_failure(calls[i]);

@@ -160,12 +160,16 @@ Steps Span::ask_for_locks(std::span<Group> groups, const Acquisition::Step& step
   answers.assign(calls.size(), Acquisition::Answer::kGranted);
   for (size_t i = 0; i < calls.size(); ++i) {
     const Call& call = calls[i];
+    const std::string_view error = call.ok() ? "" : resp::text_of(call.reply);
+    const bool is_answered = call.ok() || error == commands::kLockBusy;
+    is_answered ? void(refusers_.erase(call.node)) : void(refusers_.insert(call.node));
+    if (is_answered || error == commands::kLockPaused || (!waits && call.state == Call::State::kUnknown))
+      job.upstreams.outages().set_stalled(call.node, !is_answered);
     if (call.ok()) {
       take_grant(groups[i], call);
       continue;
     }
     if (call.state != Call::State::kUnknown) forget_lock(groups[i]);
-    const std::string_view error = resp::text_of(call.reply);
     answers[i] = error == commands::kLockBusy ? Acquisition::Answer::kBusy : Acquisition::Answer::kNotNow;
     const bool has_lost_place = waits && call.state == Call::State::kUnknown;
     lost_places_ += has_lost_place ? 1 : 0;
@@ -186,37 +190,61 @@ void Span::note_all_held() {
   for (Group& group : groups_) group.to_copy.clear();
 }
 
+// The span holds no lock meanwhile, so a sick owner delays no client of the healthy ones.
+Steps Span::probe_stalled_owners(uint32_t pauses, bool& all_answer, std::string& obstacle) {
+  const Acquisition::Step step = Acquisition(1, pauses).step();
+  std::vector<Acquisition::Answer> answers;
+  all_answer = true;
+  for (Group& group : groups_) {
+    const cluster::NodeView* node = job.view().find(group.node);
+    const bool is_doubtful = node == nullptr || !is_reachable(*node) || refusers_.contains(group.node) ||
+                             job.upstreams.outages().is_stalled(group.node);
+    if (!is_doubtful || !all_answer || groups_.size() == 1) continue;
+    co_await ask_for_locks({&group, 1}, step, answers, obstacle);
+    unlock(group);
+    all_answer = answers.front() != Acquisition::Answer::kNotNow;
+  }
+}
+
+Steps Span::acquire(uint32_t pauses, bool& is_held, std::string& obstacle) {
+  std::vector<Acquisition::Answer> answers;
+  Acquisition course(groups_.size(), pauses);
+  for (; is_good() && course.step().kind != Acquisition::Step::Kind::kPause; course.advance(answers)) {
+    const Acquisition::Step step = course.step();
+    if (step.kind == Acquisition::Step::Kind::kHeld) {
+      is_held = covers_wanted_slots();
+      co_return void(obstacle = is_held ? "" : kSlotsUncovered);
+    }
+    const std::span<Group> rest = std::span(groups_).subspan(step.keeps);
+    for (Group& group : rest) unlock(group);
+    if (step.kind == Acquisition::Step::Kind::kWait) {
+      job.worker.stats().router_lock_conflicts.add();
+      if (end_turn) end_turn();
+    }
+    co_await ask_for_locks(step.kind == Acquisition::Step::Kind::kTry ? rest : rest.first(1), step, answers, obstacle);
+  }
+}
+
+bool Span::needs_shard_given_up() const {
+  return std::ranges::any_of(needs_, [this](const auto& need) { return job.upstreams.is_given_up(need.first); });
+}
+
 Steps Span::lock() {
   std::string obstacle;
-  std::vector<Acquisition::Answer> answers;
   for (uint32_t pauses = 0; is_good(); ++pauses) {
     if (!job.worker.routes().commits) {
       cannot_lock_ = has_fallback;
       co_return give_up(Cause::kRefused, commands::kOlderMember);
     }
-    if (form_groups(obstacle)) {
-      Acquisition course(groups_.size(), pauses);
-      for (; is_good() && course.step().kind != Acquisition::Step::Kind::kPause; course.advance(answers)) {
-        const Acquisition::Step step = course.step();
-        if (step.kind == Acquisition::Step::Kind::kHeld) {
-          if (covers_wanted_slots()) co_return note_all_held();
-          obstacle = kSlotsUncovered;
-          break;
-        }
-        const std::span<Group> rest = std::span(groups_).subspan(step.keeps);
-        for (Group& group : rest) unlock(group);
-        if (step.kind == Acquisition::Step::Kind::kWait) {
-          job.worker.stats().router_lock_conflicts.add();
-          if (end_turn) end_turn();
-        }
-        co_await ask_for_locks(step.kind == Acquisition::Step::Kind::kTry ? rest : rest.first(1), step, answers,
-                               obstacle);
-      }
-    }
+    bool may_begin = form_groups(obstacle);
+    bool is_held = false;
+    if (may_begin) co_await probe_stalled_owners(pauses, may_begin, obstacle);
+    if (may_begin) co_await acquire(pauses, is_held, obstacle);
+    if (is_held) co_return note_all_held();
     for (Group& group : groups_) unlock(group);
     if (end_turn) end_turn();
     if (pauses == 0) job.worker.stats().router_waits.add();
-    if (is_good() && (job.is_overdue() || job.is_abandoned())) {
+    if (is_good() && (job.is_overdue() || job.is_abandoned() || needs_shard_given_up())) {
       job.worker.stats().router_timeouts.add();
       give_up(Cause::kLimit, obstacle);
     }

@@ -118,7 +118,9 @@ std::vector<Call> for_each_shard(const Job& job, const Message& message) {
 Steps write_to_all(Job& job) {
   // Nothing is begun that is known not to end.
   for (std::string error; !(error = missing_shard(job)).empty();) {
-    if (job.is_overdue()) co_return job.fail(error + ". No primary has done it");
+    const auto is_given_up = [&job](const Call& call) { return job.upstreams.is_given_up(call.route.slot()); };
+    if (job.is_overdue() || std::ranges::any_of(for_each_shard(job, {}), is_given_up))
+      co_return job.fail(error + ". No primary has done it");
     co_await job.sleep();
   }
   std::vector<Call> others = for_primaries_without_slots(job);

@@ -171,7 +171,8 @@ Steps Job::at_owners(std::span<Call> calls) {
     if (open.empty()) break;
     if (!at_once) {
       if (!std::exchange(waited_, true)) worker.stats().router_waits.add();
-      if (is_overdue()) {
+      const auto is_given_up = [this](const Call* call) { return upstreams.is_given_up(call->route.slot()); };
+      if (is_overdue() || std::ranges::all_of(open, is_given_up)) {
         worker.stats().router_timeouts.add();
         break;
       }
@@ -430,6 +431,7 @@ void Jobs::replied(uint64_t ticket, std::string_view reply, std::string_view fir
   const Outcome outcome(call->message, reply, first_error);
   call->state = outcome.refused() ? Call::State::kRefused : Call::State::kDone;
   call->reply = outcome.reply();
+  if (outcome.refused()) upstreams_.outages().note_refusal(from.node(), call->reply, upstreams_.now());
   // It may wait long for the replies of the other nodes.
   if (reply.size() > kUncountedBytes && !job->exec) job->memory_.hold(job->memory_.held() + reply.size());
   call->keys_apart = outcome.keys_apart();

@@ -113,8 +113,8 @@ class Job {
   std::string run_here(const commands::CommandSpec& command, std::span<const std::string_view> words);
 
   // ---- asking ----
-  // Each call goes to the owner of its slot, again and again until router-max-wait is over. One that is done, and a
-  // write that may be, are never sent again. The wait for a lock does not count.
+  // Each call goes to the owner of its slot, again and again until it has waited, or its shard has been down, for
+  // router-max-wait. One that is done, and a write that may be, are never sent again. A wait for a lock does not count.
   Steps at_owners(std::span<Call> calls);
   Steps at_owner(Call& call) { return at_owners({&call, 1}); }
   // Each call goes once to its `node`, unless that is suspected.

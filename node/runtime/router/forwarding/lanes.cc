@@ -205,6 +205,7 @@ void Lanes::replied(uint64_t ticket, std::string_view reply, std::string_view fi
     if (f.message.writes && f.client != nullptr) note_write(*f.client, from.number());
     return executed(f, outcome.reply());
   }
+  upstreams_.outages().note_refusal(from.node(), outcome.reply(), upstreams_.now());
   f.rests = !f.spans && !f.route.follow(worker_.view(), outcome.reply(), from.node());
   park(f);
   lanes_[slot.value].is_contended |= is_contention(outcome.reply());
@@ -253,6 +254,7 @@ void Lanes::park(Forward& f) {
   if (std::exchange(f.probe, false)) lane.probing = false;
   f.parked = true;
   if (f.rests && !std::exchange(f.waited, true)) worker_.stats().router_waits.add();
+  if (f.rests && upstreams_.is_given_up(f.route.slot())) given_up_.push_back(f.route.slot());
   lane.waiting.insert(std::ranges::upper_bound(lane.waiting, f.order, {}, &Forward::order), &f);
 }
 
@@ -295,6 +297,22 @@ void Lanes::open_lane(Slot slot) {
     if (try_send(next) == Attempt::kWaits) return park(next);
   }
   lanes_.erase(slot.value);
+}
+
+// Those behind the first one have not been tried, so they get its reason.
+bool Lanes::fail_given_up() {
+  if (given_up_.empty()) return false;
+  for (const Slot slot : std::exchange(given_up_, {})) {
+    if (!upstreams_.is_given_up(slot)) continue;
+    const std::vector<Forward*> waiting = take_out(slot, [](const Forward& /*f*/) { return true; });
+    const std::string error = waiting.empty() ? "" : waiting.front()->route.failure(worker_.view());
+    for (Forward* f : waiting) {
+      if (f->client != nullptr) worker_.stats().router_timeouts.add();
+      fail(*f, error);
+    }
+    advance(slot, false);
+  }
+  return true;
 }
 
 void Lanes::step() {

@@ -59,6 +59,8 @@ class Lanes final : public Sender {
   void take(Connection& c, uint64_t sequence, const commands::CommandSpec& spec, std::span<const std::string_view> args,
             Slot slot, const Extras& extras);
   void client_gone(uint64_t client);
+  // At the end of a turn: answers the commands that wait for a shard that was given up. False: there were none.
+  bool fail_given_up();
   // Each tick.
   void step();
 
@@ -122,6 +124,7 @@ class Lanes final : public Sender {
   size_t held_bytes_ = 0;
   std::vector<Load> loads_;  // by slot; empty until the first command
   std::unordered_map<uint16_t, Lane> lanes_;
+  std::vector<Slot> given_up_;
 };
 
 }  // namespace guccho::runtime

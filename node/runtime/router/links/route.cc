@@ -14,12 +14,9 @@ const cluster::NodeView* Route::next_node(const cluster::View& view) {
   if (const cluster::NodeView* named = redirected_ ? view.find(hint_) : nullptr) return named;
   asks_ = false;
   const cluster::NodeView* owner = view.owner_of(slot_);
-  // A node that only lost its own data, or does not serve yet, still knows where the others are.
-  const bool down =
-      view.down_reason == cluster::DownReason::kMinority || view.down_reason == cluster::DownReason::kUncovered;
   if (owner == nullptr) {
     refusal_ = "CLUSTERDOWN Hash slot not served";
-  } else if (!view.cluster_ok && (down || owner == &view.self())) {
+  } else if (is_cluster_down(view) || (!view.cluster_ok && owner == &view.self())) {
     refusal_ = "CLUSTERDOWN The cluster is down";
   } else if (owner->has(bus::kFlagFail)) {
     refusal_.clear();

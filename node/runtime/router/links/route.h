@@ -43,6 +43,12 @@ class Route {
 // For errors: ID and address.
 std::string name_of(const cluster::View& view, const NodeId& node);
 
+// A node that only lost its own data, or does not serve yet, still knows where the others are.
+inline bool is_cluster_down(const cluster::View& view) {
+  return !view.cluster_ok &&
+         (view.down_reason == cluster::DownReason::kMinority || view.down_reason == cluster::DownReason::kUncovered);
+}
+
 // Whether it is a member that nobody here suspects.
 inline bool is_reachable(const cluster::NodeView& node) {
   return node.link_up && !node.has(bus::kFlagFail | bus::kFlagPfail | bus::kFlagHandshake | bus::kFlagNoAddr);

@@ -66,6 +66,10 @@ bool Upstreams::retries_writes() const {
   return worker_.config().router_retry_writes && worker_.routes().keeps_outcomes;
 }
 
+bool Upstreams::is_given_up(Slot slot) {
+  return outages_.has_lasted(worker_.view(), slot, worker_.config().router_max_wait, now());
+}
+
 Instant Upstreams::now() {
   if (!now_) now_ = monotonic_now();
   return *now_;
@@ -99,6 +103,7 @@ void Upstreams::end_plain_links() {
 
 void Upstreams::check() {
   const cluster::View& view = worker_.view();
+  outages_.observe(view, now());
   std::vector<Upstream*> upstreams;
   for (const auto& [upstream, owned] : all_) upstreams.push_back(upstream);
   for (Upstream* upstream : upstreams) upstream->check(now(), view.find(upstream->node()));

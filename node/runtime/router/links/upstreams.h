@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "node/runtime/router/links/inquiries.h"
+#include "node/runtime/router/links/outages.h"
 #include "node/runtime/router/links/router_upstream.h"
 #include "node/runtime/worker/connection/memory_gate.h"
 #include "node/runtime/worker/dispatch/clients.h"
@@ -56,6 +57,9 @@ class Upstreams {
 
   // Whether nodes keep the outcomes of writes, so that these can be sent again.
   bool retries_writes() const;
+  Outages& outages() { return outages_; }
+  // The slot's shard has been down for router-max-wait, so a command that it has not served waits no longer.
+  bool is_given_up(Slot slot);
   Inquiries& inquiries() { return inquiries_; }
   const Inquiries& inquiries() const { return inquiries_; }
 
@@ -98,6 +102,7 @@ class Upstreams {
   std::deque<Idle> idle_;  // in the order of their return
   std::vector<Upstream*> dirty_;
   std::vector<Upstream*> dead_;
+  Outages outages_;
 };
 
 }  // namespace guccho::runtime
