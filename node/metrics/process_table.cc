@@ -117,6 +117,7 @@ constexpr Metric kProcessMetrics[] = {
     info_only(kClients, "watching_clients", GUCCHO_READ(s.workers.watching_clients)),
     info_only(kClients, "clients_in_timeout_table", GUCCHO_READ(s.workers.clients_with_timeout)),
     info_only(kClients, "total_watched_keys", GUCCHO_READ(s.workers.watched_keys)),
+    info_only(kClients, "forwarded_blocked_clients", GUCCHO_READ(s.workers.forwarded_blocked_clients)),
     info_only(kClients, "total_blocking_keys", GUCCHO_READ(s.workers.blocking_keys)),
     info_only(kClients, "total_blocking_keys_on_nokey", GUCCHO_READ(s.workers.blocking_keys_when_gone)),
 

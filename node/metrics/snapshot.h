@@ -305,7 +305,7 @@ struct WorkerTotals {
   uint64_t connected_clients = 0, blocked_clients = 0, pubsub_clients = 0, watching_clients = 0;
   uint64_t clients_with_timeout = 0;
   uint64_t eval_memory = 0, function_memory = 0;
-  uint64_t blocking_keys = 0, blocking_keys_when_gone = 0;
+  uint64_t forwarded_blocked_clients = 0, blocking_keys = 0, blocking_keys_when_gone = 0;
   uint64_t watched_keys = 0, max_input_buffer = 0, max_output_buffer = 0;
   uint64_t client_buffer_bytes = 0;
   uint64_t keys = 0;

@@ -90,6 +90,7 @@ inline constexpr auto kWorkerFields = std::to_array<WorkerField>({
     GUCCHO_FIELD(search_builds_without_memory, Combine::kSumLevel),
     GUCCHO_FIELD(connected_clients, Combine::kSumLevel),
     GUCCHO_FIELD(blocked_clients, Combine::kSumLevel),
+    GUCCHO_FIELD(forwarded_blocked_clients, Combine::kSumLevel),
     GUCCHO_FIELD(blocking_keys, Combine::kSumLevel),
     GUCCHO_FIELD(blocking_keys_when_gone, Combine::kSumLevel),
     GUCCHO_FIELD(pubsub_clients, Combine::kSumLevel),

@@ -144,6 +144,7 @@ struct alignas(kCacheLine) WorkerStats {
   // Levels; the worker sets them about ten times a second.
   Counter connected_clients;
   Counter blocked_clients;
+  Counter forwarded_blocked_clients;  // of these, those that another node counts too
   Counter blocking_keys;            // keys that somebody waits for
   Counter blocking_keys_when_gone;  // of these, those whose end is waited for too
   Counter pubsub_clients;

@@ -44,6 +44,7 @@ class Router final : public Forwarder {
   bool unblock(uint64_t client, bool with_error) override;
   bool blocks(uint64_t client) const override;
   size_t blocked_count() const override { return jobs_.blocked_count(); }
+  size_t forwarded_blocked_count() const override { return jobs_.forwarded_blocked_count(); }
   void client_closed(uint64_t client) override;
   void client_gone(uint64_t client) override;
   void rights_changed(const Connection& c) override;

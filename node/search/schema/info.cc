@@ -24,9 +24,9 @@ class InfoMap {
     key(name).array(values.size());
     for (const std::string& value : values) reply_.bulk(value);
   }
-  // Clients expect these names, which describe the internals of Redis' indexes.
+  // Clients expect these names, which describe the internals of Redis' indexes. Redisson fails at a null.
   void unmeasured(std::initializer_list<std::string_view> names) {
-    for (const std::string_view name : names) key(name).null();
+    for (const std::string_view name : names) key(name).bulk("nan");
   }
 
   void end() { reply_.end_map(mark_, pairs_); }

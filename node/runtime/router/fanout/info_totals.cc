@@ -32,6 +32,7 @@ constexpr std::pair<std::string_view, Total> kTotals[] = {
     {"aof_last_write_status", Total::kWorst},
     {"aof_rewrite_in_progress", Total::kLargest},
     {"aof_rewrite_scheduled", Total::kLargest},
+    {"blocked_clients", Total::kSum},
     {"client_output_buffer_limit_disconnections", Total::kSum},
     {"client_query_buffer_limit_disconnections", Total::kSum},
     {"evicted_clients", Total::kSum},
@@ -39,6 +40,7 @@ constexpr std::pair<std::string_view, Total> kTotals[] = {
     {"expired_fields", Total::kSumOfPrimaries},
     {"expired_keys", Total::kSumOfPrimaries},
     {"expired_subkeys", Total::kSumOfPrimaries},
+    {"forwarded_blocked_clients", Total::kSum},
     {"instantaneous_ops_per_sec", Total::kSumOfPrimaries},
     {"keyspace_hits", Total::kSum},
     {"keyspace_misses", Total::kSum},
@@ -132,6 +134,13 @@ std::map<std::string_view, InfoValues> values_by_field(const NodeInfos& infos) {
   return values;
 }
 
+std::string joined_field(std::string_view name, const std::map<std::string_view, InfoValues>& values) {
+  const auto twice = name == "blocked_clients" ? values.find("forwarded_blocked_clients") : values.end();
+  if (twice == values.end()) return join_values(*total_of(name), values.at(name));
+  const uint64_t counted = sum_of(values.at(name));
+  return std::to_string(counted - std::min(counted, sum_of(twice->second)));
+}
+
 }  // namespace
 
 std::string with_totals(std::string_view own, const NodeInfos& infos) {
@@ -142,10 +151,8 @@ std::string with_totals(std::string_view own, const NodeInfos& infos) {
   for (const auto& [name, value] : info_lines(own)) {
     if (joins_commands && name.starts_with(kCommandField)) continue;
     const bool is_field = !name.empty() && !name.starts_with('#');
-    const auto joined = values.find(name);
     out.append(name).append(is_field ? ":" : "");
-    out.append(joined != values.end() ? join_values(*total_of(name), joined->second) : std::string(value))
-        .append("\r\n");
+    out.append(values.contains(name) ? joined_field(name, values) : std::string(value)).append("\r\n");
     // Other nodes may have run commands that this one has not.
     if (name != "# Commandstats") continue;
     for (const auto& [field, lines] : values | std::views::filter(is_command)) {

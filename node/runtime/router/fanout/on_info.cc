@@ -16,7 +16,7 @@ namespace guccho::runtime::procedures {
 namespace {
 
 bool is_section_of_this_node(std::string_view section) {
-  constexpr std::string_view kSections[] = {"clients",      "cluster", "cpu",         "errorstats", "guccho",
+  constexpr std::string_view kSections[] = {"cluster",      "cpu",     "errorstats",  "guccho",
                                             "latencystats", "modules", "replication", "server"};
   return std::ranges::any_of(kSections,
                              [&](std::string_view name) { return commands::equals_ignore_case(name, section); });
@@ -30,6 +30,19 @@ std::string lines_without_addresses(const std::vector<metrics::ReplicaLine>& rep
     lines += fmt::format("replica{}:state={},offset={},lag={}\r\n", number++, r.state, r.offset, r.lag_seconds);
   }
   return lines;
+}
+
+// WAIT for so many replicas can succeed after a write to any shard. Redisson guards its locks by that.
+size_t fewest_replicas(const routing::RouteTable& routes) {
+  const cluster::View& view = *routes.view;
+  std::optional<size_t> fewest;
+  for (const Slot slot : routes.shard_slots) {
+    const auto count = static_cast<size_t>(std::ranges::count_if(view.nodes, [&](const cluster::NodeView& node) {
+      return node.primary == view.slots->owner[slot.value] && !node.has(bus::kFlagFail);
+    }));
+    fewest = std::min(fewest.value_or(count), count);
+  }
+  return fewest.value_or(0);
 }
 
 }  // namespace
@@ -60,14 +73,16 @@ Steps info(Job& job) {
   const std::string replicas = lines_without_addresses(std::exchange(snapshot.replication.replicas, {}));
   std::string text = with_totals(metrics::info(snapshot, sections), infos);
   constexpr std::string_view kCount = "\nconnected_slaves:0\r\n";
-  if (const size_t at = text.find(kCount); at != std::string::npos) text.insert(at + kCount.size(), replicas);
+  if (const size_t at = text.find(kCount); at != std::string::npos)
+    text.replace(at, kCount.size(),
+                 fmt::format("\nconnected_slaves:{}\r\n{}", fewest_replicas(job.worker.routes()), replicas));
   if (silent_primaries != 0) text += fmt::format("\r\n# Router\r\nprimaries_not_counted:{}\r\n", silent_primaries);
   resp::Buffer reply;
   resp::ReplyWriter(reply, job.client->resp).verbatim("txt", text);
   job.answer(reply.view());
 }
 
-// Without replicas, as in INFO.
+// Without replicas, since a client would connect to their cluster ports.
 Steps role(Job& job) {
   const std::string own = job.run_here(*job.spec, job.args);
   resp::Elements parts(own);

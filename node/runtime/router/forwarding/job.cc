@@ -110,7 +110,8 @@ void Job::send(Call& call, const cluster::NodeView& node) {
   Upstream& upstream = call.alone ? call.lease->upstream() : upstreams.shared(node, kind);
   call.node = node.id;
   if (!upstream.ready(node)) return call.route.note_refused_connection(view(), node.id, upstream.refusal());
-  set_counted(blocks && &node != &view().self());  // this node counts who waits at it
+  // This node counts who waits at it.
+  set_counted(blocks && &node != &view().self() ? Counted::kAlsoAtOwner : Counted::kNo);
   if (client != nullptr && !outlives_client) attach_rights(call.message, *client);
   if (missing_++ == 0) tickets_.clear();
   const uint64_t ticket = tickets_.emplace_back(++jobs.last_id_);
@@ -359,17 +360,21 @@ Job* Jobs::of_client(uint64_t client) const {
 
 void Jobs::count_as_blocked(Job& job) {
   job.blocks = true;
-  job.set_counted(true);
+  job.set_counted(Job::Counted::kHere);
 }
 
 void Jobs::end_blocking(Job& job) {
   job.blocks = false;
-  job.set_counted(false);
+  job.set_counted(Job::Counted::kNo);
 }
 
-void Job::set_counted(bool counted) {
-  if (std::exchange(counted_, counted) == counted) return;
-  counted ? ++jobs.blocked_ : --jobs.blocked_;
+void Job::set_counted(Counted counted) {
+  const Counted before = std::exchange(counted_, counted);
+  if (before == counted) return;
+  if (before != Counted::kNo) --jobs.blocked_;
+  if (before == Counted::kAlsoAtOwner) --jobs.forwarded_blocked_;
+  if (counted != Counted::kNo) ++jobs.blocked_;
+  if (counted == Counted::kAlsoAtOwner) ++jobs.forwarded_blocked_;
   uses.waiting.count_blocked();
 }
 
@@ -382,7 +387,7 @@ void Jobs::remove(uint64_t id) {
   const auto job = std::move(jobs_.extract(id).mapped());
   if (job->client != nullptr) by_client_.erase(job->client->id);
   for (const uint64_t ticket : job->tickets_) sent_.erase(ticket);
-  job->set_counted(false);
+  job->set_counted(Job::Counted::kNo);
 }
 
 bool Jobs::run() {

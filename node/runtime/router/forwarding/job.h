@@ -160,6 +160,8 @@ class Job {
  private:
   friend class Jobs;
 
+  enum class Counted : uint8_t { kNo, kHere, kAlsoAtOwner };  // as a blocked client
+
   void send(Call& call, const cluster::NodeView& node);
   bool prepare_retry(Call& call);
   bool find_keys_apart(Call& call);
@@ -167,7 +169,7 @@ class Job {
   void hang_up();
   std::vector<Lease*> waiting_leases() const;
   Connection* take_client();
-  void set_counted(bool counted);
+  void set_counted(Counted counted);
 
   const uint64_t id_;
   MemoryReservation memory_{MemoryUse::kRouter};
@@ -175,7 +177,7 @@ class Job {
   Instant patient_until_ = Instant::max();
   bool waited_ = false;
   bool has_written_ = false;
-  bool counted_ = false;  // in Jobs::blocked_count()
+  Counted counted_ = Counted::kNo;
   bool sleeps_ = false;
   std::vector<uint64_t> tickets_;  // of the calls that it awaits now
   size_t missing_ = 0;             // of their replies
@@ -214,6 +216,7 @@ class Jobs final : public Sender {
   Job* of_client(uint64_t client) const;
   void client_gone(uint64_t client);
   size_t blocked_count() const { return blocked_; }
+  size_t forwarded_blocked_count() const { return forwarded_blocked_; }
   void count_as_blocked(Job& job);
   void end_blocking(Job& job);
 
@@ -252,6 +255,7 @@ class Jobs final : public Sender {
   std::vector<uint64_t> ready_;
   std::vector<uint64_t> sleepers_;
   size_t blocked_ = 0;
+  size_t forwarded_blocked_ = 0;
 };
 
 }  // namespace guccho::runtime

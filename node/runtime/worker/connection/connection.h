@@ -74,9 +74,9 @@ class Connection final : public EventHandler, public ClientState {
   void take_reply(uint64_t sequence, std::string_view bytes);
   bool has_outstanding() const { return !replies.outstanding().empty(); }
   // For the command that has just got a place in the reply order.
-  void note_under_way(const commands::CommandSpec& spec, std::optional<Slot> slot, bool writes) {
+  void note_under_way(CommandKind command, std::optional<Slot> slot, bool writes) {
     if (replies.outstanding().size() == 1) under_way.clear();
-    under_way.add(spec, slot, writes);
+    under_way.add(command, slot, writes);
   }
   // After a command that ran at this worker: its reply waits for the messages that it has published.
   void note_published() {

@@ -50,6 +50,8 @@ class Forwarder {
   virtual bool unblock(uint64_t client, bool with_error) = 0;
   virtual bool blocks(uint64_t client) const = 0;
   virtual size_t blocked_count() const = 0;
+  // Of these, the clients whose command waits at another node, which counts them too.
+  virtual size_t forwarded_blocked_count() const = 0;
   // The client sends no more: its command does not wait for other clients any longer.
   virtual void client_closed(uint64_t client) = 0;
   virtual void client_gone(uint64_t client) = 0;

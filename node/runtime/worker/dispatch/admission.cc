@@ -190,8 +190,8 @@ struct Intake : Check {
 struct Way : Check {
   static constexpr bool kAlwaysRuns = true;
   // A router has ordered its clients' commands already, and a transfer's target serves nobody yet.
-  bool would_overtake(const Connection& c, const CommandSpec& spec, std::optional<Slot> slot) const {
-    return c.has_outstanding() && c.under_way.precede(worker_.config().pipeline_order, spec, slot) && is_ordered(c);
+  bool would_overtake(const Connection& c, CommandKind kind, std::optional<Slot> slot) const {
+    return c.has_outstanding() && c.under_way.precede(worker_.config().pipeline_order, kind, slot) && is_ordered(c);
   }
   static bool is_ordered(const Connection& c) { return sees_one_server(c) && !c.of_router && !c.is_trusted(); }
   bool may_publish(const Dispatch& d) const {
@@ -211,7 +211,7 @@ struct Way : Check {
            uses_.node_checks.waits_for_receipts(c.bus_tickets.message);
   }
   bool applies(const Connection& c, const CommandSpec& spec, Slot slot) const {
-    if (would_overtake(c, spec, slot)) return true;
+    if (would_overtake(c, {&spec}, slot)) return true;
     return c.router ? worker_.config().router_read_from != config::ReadFrom::kPrimary || c.readonly
                     : !worker_.routes().served.contains(slot);
   }
@@ -236,7 +236,8 @@ struct Way : Check {
     }
     const bool needs_others = target.several_workers || is_script_without_keys(spec, d.args);
     if (c.has_outstanding() && !d.queueing &&
-        (needs_others || would_overtake(c, spec, target.only_slot()) || would_publish_early(c, d))) {
+        (needs_others || would_overtake(c, CommandKind::of(spec, d.args), target.only_slot()) ||
+         would_publish_early(c, d))) {
       return wait_for_outstanding();
     }
 

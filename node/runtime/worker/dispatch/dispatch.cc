@@ -53,7 +53,7 @@ Dispatched Dispatcher::dispatch_plain(Connection& c, std::span<const std::string
   c.last_command = &spec;
   ++c.commands;
   if (way == Forwarder::Way::kAway) {
-    c.note_under_way(spec, slot, has_effect(spec.flags));
+    c.note_under_way({&spec}, slot, has_effect(spec.flags));
     return Dispatched::kTaken;
   }
   const commands::Caller caller{.client_id = c.id,
@@ -74,7 +74,7 @@ Dispatched Dispatcher::dispatch_plain(Connection& c, std::span<const std::string
   if (!known_before.here) {
     uses_.tasks.hand_over(node_.workers.owner_of(slot), c,
                           {.sequence = c.replies.reserve(), .spec = &spec, .slot = slot, .caller = caller}, args);
-    c.note_under_way(spec, slot, has_effect(spec.flags));
+    c.note_under_way({&spec}, slot, has_effect(spec.flags));
     return Dispatched::kTaken;
   }
   const Dispatched done = run_here(c, spec, args, slot, caller);
@@ -170,7 +170,7 @@ Dispatched Dispatcher::run_dispatched(Connection& c, const Dispatch& d) {
   }
   c.note_published();
   const bool is_under_way = c.replies.outstanding().next() != place;
-  if (is_under_way) c.note_under_way(spec, target.only_slot(), has_effect(d.flags));
+  if (is_under_way) c.note_under_way(CommandKind::of(spec, d.args), target.only_slot(), has_effect(d.flags));
   // The invalidations that a write causes at another worker must precede the reply to the next command.
   const bool awaits_invalidations = is_under_way && c.tracking && has_effect(d.flags) && !d.plan.forward;
   if ((target.runs_alone || awaits_invalidations) && c.has_outstanding() && c.held() == Hold::kNone)
