@@ -6,7 +6,7 @@ guccho_library(guccho_commands
           cluster/cluster_transfer.cc cluster/cluster_views.cc cluster/slot_stats.cc connection/client.cc
           connection/client_filter.cc connection/client_tracking.cc connection/connection.cc
           connection/connection_records.cc connection/pubsub.cc connection/pubsub_records.cc connection/transaction.cc
-          connection/sentinel.cc
+          connection/sentinel.cc connection/sentinel_map.cc connection/sentinel_port.cc
           connection/transaction_records.cc keys/all_keys.cc keys/databases.cc keys/databases_records.cc keys/dump.cc
           keys/expire.cc keys/generic.cc keys/generic_records.cc keys/migrate.cc keys/migrate_records.cc
           keys/restored_size.cc keys/scan.cc scripts/function.cc scripts/scripting.cc scripts/scripting_records.cc

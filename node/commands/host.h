@@ -228,6 +228,7 @@ class DiagnosticsHost {
 
   // INFO's text for these sections (empty: default). `standalone`: as of a primary without cluster support.
   virtual std::string info(std::span<const std::string_view> sections, bool standalone) = 0;
+  virtual UnixMillis started() const = 0;
   // kExclusive only.
   virtual void reset_statistics() = 0;
   // LATENCY. Any thread.

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "node/base/port_role.h"
 #include "node/base/time.h"
 #include "node/base/types.h"
 #include "node/commands/part.h"
@@ -24,6 +25,7 @@ class User;
 namespace guccho::commands {
 
 struct CommandSpec;
+struct MemberPorts;
 
 // Which data a command may touch. Whoever runs it sees to it that no other thread does meanwhile.
 enum class Reach : uint8_t {
@@ -150,6 +152,8 @@ struct Session {
   std::string library_name;  // CLIENT SETINFO
   std::string library_version;
   std::string sentinel_name;  // of the primary that it has last asked SENTINEL for
+  // On the Sentinel port: what its last answer or event was made from (connection/sentinel_map.h).
+  std::shared_ptr<const std::vector<MemberPorts>> member_ports;
   std::shared_ptr<const acl::User> user;  // null: not a client of ours, may do everything
   std::string address;                    // "ip:port" of the client
   std::string local_address;
@@ -169,7 +173,8 @@ struct Session {
   bool tls = false;
   bool ipv6 = false;
   uint16_t listener = 0;  // the port of the listener that it came through; 0: none
-  bool router = false;  // came in on the router port
+  bool router = false;  // came in on the router port, or on the port of `port_role`
+  PortRole port_role = PortRole::kPrimary;
   bool of_router = false;  // the router of a member, which speaks for its clients (CLUSTER ROUTER HELLO)
   // Such a router, whose user may also replicate. Its node has applied the limits for one client already, and to close
   // this connection would harm all the clients that share it.

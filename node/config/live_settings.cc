@@ -74,7 +74,9 @@ bool read_live_line(const Words& words, LiveSettings& out) {
   } else if (keyword == "node-passwords") {
     out.node_passwords.assign(words.begin() + 1, words.end());
   } else if (keyword == "listener" && count == 3 && port_in(words[2]) != 0) {
-    out.listeners[words[1]] = {port_in(words[2]), words[3] == "router"};
+    const PortRole* role = std::ranges::find(kPortRoles, words[3], port_name);
+    const bool is_routed = role != std::end(kPortRoles);
+    out.listeners[words[1]] = {port_in(words[2]), is_routed, is_routed ? *role : PortRole::kPrimary};
   } else if (keyword == "address" && count == 4 && port_in(words[1]) != 0 && port_in(words[4]) != 0) {
     out.addresses[port_in(words[1])][words[2]] = {words[3], port_in(words[4])};
   } else {
@@ -136,7 +138,8 @@ std::string print_live_settings(const LiveSettings& s) {
     if (identity != TlsIdentity()) add_line(text, name, {identity.certificate, identity.key}, identity.authorities);
   }
   for (const auto& [name, listener] : s.listeners) {
-    add_line(text, "listener", {name, std::to_string(listener.port), listener.router ? "router" : "cluster"});
+    const std::string kind(listener.router ? port_name(listener.role) : "cluster");
+    add_line(text, "listener", {name, std::to_string(listener.port), kind});
   }
   for (const auto& [port, nodes] : s.addresses) {
     for (const auto& [node, address] : nodes) {

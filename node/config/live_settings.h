@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "node/base/address_book.h"
+#include "node/base/port_role.h"
 #include "node/base/result.h"
 #include "node/config/config.h"
 
@@ -46,6 +47,7 @@ inline constexpr const char* kAllNodes = "*";
 struct ListenerPort {
   uint16_t port = 0;
   bool router = false;
+  PortRole role = PortRole::kPrimary;  // if `router`
   friend bool operator==(const ListenerPort&, const ListenerPort&) = default;
 };
 

@@ -169,10 +169,14 @@ Status check_ports(const Config& c) {
       {"tls-port", c.tls_port},
       {"cluster-port", c.bus_port()},
       {"router-port", c.router_port},
+      {"router-reader-port", c.router_reader_port},
+      {"router-sentinel-port", c.router_sentinel_port},
       {"admin-port", c.admin_port},
       {"metrics-port", c.metrics_port},
       {"health-port", c.health_port},
   };
+  if (c.router_port == 0 && (c.router_reader_port != 0 || c.router_sentinel_port != 0))
+    return fail("router-reader-port and router-sentinel-port need router-port, which they name as the primary");
   std::map<uint16_t, std::string_view> seen;
   for (const auto& [name, port] : ports) {
     if (port == 0) continue;

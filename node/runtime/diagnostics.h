@@ -28,6 +28,7 @@ class Diagnostics final : public commands::DiagnosticsHost {
   uint64_t write_count() const;
 
   std::string info(std::span<const std::string_view> sections, bool standalone) override;
+  UnixMillis started() const override { return started_; }
   void reset_statistics() override;
   std::map<std::string, commands::LatencyEvent, std::less<>> latency_events() const override;
   size_t reset_latency_events(std::span<const std::string_view> names) override;

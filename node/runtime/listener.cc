@@ -49,7 +49,7 @@ net::Stream accept_client(int fd, PortKind kind, const config::Config& config, c
 
 }  // namespace
 
-Listener::Listener(NodeState& node, int fd, PortKind kind, uint16_t outside_port)
+Listener::Listener(NodeState& node, int fd, PortUse kind, uint16_t outside_port)
     : net::Acceptor(fd, kAcceptsPerTurn), node_(node), kind_(kind), outside_port_(outside_port) {}
 
 void Listener::refuse(int fd, const char* text) {
@@ -64,7 +64,7 @@ void Listener::accepted(const net::Accepted& peer) {
     return refuse(peer.fd, kProtected);
   if (!node_.clients.client_joined(config->maxclients)) {
     // Clients of a server without cluster support know only the first text.
-    const bool plain = is_router(kind_) || !config->cluster_enabled;
+    const bool plain = is_router(kind_.kind) || !config->cluster_enabled;
     return refuse(peer.fd, plain ? "-ERR max number of clients reached\r\n"
                                  : "-ERR max number of clients + cluster connections reached\r\n");
   }
@@ -72,11 +72,12 @@ void Listener::accepted(const net::Accepted& peer) {
     net::set_no_delay(peer.fd);
     if (config->tcp_keepalive.count() > 0) net::set_keepalive(peer.fd, config->tcp_keepalive);
   }
-  auto stream = std::make_shared<net::Stream>(accept_client(peer.fd, kind_, *config, node_));
+  auto stream = std::make_shared<net::Stream>(accept_client(peer.fd, kind_.kind, *config, node_));
   Worker& worker = node_.workers.at(next_worker_);
   next_worker_ = static_cast<uint16_t>((next_worker_ + 1) % node_.workers.size());
-  worker.post([&worker, stream, peer, router = is_router(kind_), outside = outside_port_ != 0] {
-    worker.clients().adopt(std::move(*stream), peer, router, outside);
+  worker.post([&worker, stream, peer, router = is_router(kind_.kind), outside = outside_port_ != 0,
+               role = kind_.role] {
+    worker.clients().adopt(std::move(*stream), peer, router, outside, role);
   });
 }
 

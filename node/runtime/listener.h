@@ -3,6 +3,7 @@
 
 #include <cstdint>
 
+#include "node/base/port_role.h"
 #include "node/net/acceptor.h"
 
 namespace guccho::runtime {
@@ -12,11 +13,17 @@ class NodeState;
 // The last two are the listeners of the live settings.
 enum class PortKind : uint8_t { kCluster, kClusterTls, kRouter, kUnix, kOutsideCluster, kOutsideRouter };
 
+struct PortUse {
+  PortKind kind;
+  PortRole role = PortRole::kPrimary;
+  friend bool operator==(const PortUse&, const PortUse&) = default;
+};
+
 class Listener final : public net::Acceptor {
  public:
   // Takes the listening descriptor; start() registers it.
-  Listener(NodeState& node, int fd, PortKind kind, uint16_t outside_port = 0);
-  PortKind kind() const { return kind_; }
+  Listener(NodeState& node, int fd, PortUse kind, uint16_t outside_port = 0);
+  PortUse kind() const { return kind_; }
   uint16_t outside_port() const { return outside_port_; }
 
  private:
@@ -24,7 +31,7 @@ class Listener final : public net::Acceptor {
   void refuse(int fd, const char* text);
 
   NodeState& node_;
-  PortKind kind_;
+  PortUse kind_;
   uint16_t outside_port_;
   uint16_t next_worker_ = 0;
 };

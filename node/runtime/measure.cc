@@ -165,7 +165,8 @@ metrics::Snapshot Diagnostics::measure() const {
   s.server.worker_threads = state_.workers.size();
   s.server.slowest_worker_turn_age_millis = static_cast<uint64_t>(state_.workers.slowest_turn_age().count());
   for (const auto& [name, port] :
-       {std::pair{"tcp", config->port}, std::pair{"tls", config->tls_port}, std::pair{"router", config->router_port}}) {
+       {std::pair{"tcp", config->port}, std::pair{"tls", config->tls_port}, std::pair{"router", config->router_port},
+        std::pair{"reader", config->router_reader_port}, std::pair{"sentinel", config->router_sentinel_port}}) {
     if (port != 0)
       s.server.listeners.push_back("name=" + std::string(name) + ",bind=" + config->bind.front() +
                                    ",port=" + std::to_string(port));

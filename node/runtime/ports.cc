@@ -20,12 +20,15 @@ namespace {
 struct PortDirective {
   std::string_view name;
   uint16_t config::Config::*port;
-  PortKind kind;
+  PortUse kind;
 };
 
-constexpr std::array<PortDirective, 3> kPorts = {{{"port", &config::Config::port, PortKind::kCluster},
-                                                  {"tls-port", &config::Config::tls_port, PortKind::kClusterTls},
-                                                  {"router-port", &config::Config::router_port, PortKind::kRouter}}};
+constexpr std::array<PortDirective, 5> kPorts = {
+    {{"port", &config::Config::port, {PortKind::kCluster}},
+     {"tls-port", &config::Config::tls_port, {PortKind::kClusterTls}},
+     {"router-port", &config::Config::router_port, {PortKind::kRouter}},
+     {"router-reader-port", &config::Config::router_reader_port, {PortKind::kRouter, PortRole::kReader}},
+     {"router-sentinel-port", &config::Config::router_sentinel_port, {PortKind::kRouter, PortRole::kSentinel}}}};
 
 // Sockets that listen but are not served yet; closed unless taken.
 class Opened {
@@ -44,14 +47,14 @@ class Opened {
     for (const int fd : *fds) sockets_.emplace_back(fd, p.kind);
     return {};
   }
-  std::vector<std::pair<int, PortKind>> take() { return std::exchange(sockets_, {}); }
+  std::vector<std::pair<int, PortUse>> take() { return std::exchange(sockets_, {}); }
 
  private:
-  std::vector<std::pair<int, PortKind>> sockets_;
+  std::vector<std::pair<int, PortUse>> sockets_;
 };
 
-PortKind kind_of(const config::ListenerPort& listener) {
-  return listener.router ? PortKind::kOutsideRouter : PortKind::kOutsideCluster;
+PortUse kind_of(const config::ListenerPort& listener) {
+  return {listener.router ? PortKind::kOutsideRouter : PortKind::kOutsideCluster, listener.role};
 }
 
 bool is_listener(const Listener& open, const config::ListenerPort& wanted) {
@@ -81,7 +84,7 @@ Status Ports::open() {
   if (!config->unixsocket.empty()) {
     Result<int> fd = net::listen_unix(*config);
     if (!fd) return fail(fd.error().text);
-    listeners_.push_back(std::make_unique<Listener>(state_, *fd, PortKind::kUnix));
+    listeners_.push_back(std::make_unique<Listener>(state_, *fd, PortUse{PortKind::kUnix}));
   }
   auto outside = open_listeners(*config);
   if (!outside) return fail(outside.error().text);
@@ -115,7 +118,7 @@ Status Ports::reopen(const config::Config& old, const config::Config& fresh) {
       listeners_.back()->start(thread_.poller());
     }
   };
-  const auto stop_serving = [this](PortKind kind) {
+  const auto stop_serving = [this](PortUse kind) {
     std::erase_if(listeners_, [kind](const auto& l) { return l->kind() == kind; });
   };
   // A port may go from one listener to another, so those that end are closed first.

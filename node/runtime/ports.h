@@ -1,5 +1,5 @@
-// The node's listening sockets for clients: opened at the start, opened anew by CONFIG SET port, tls-port, router-port
-// and bind. The bus stays where it was opened: peers know it, and redis-server leaves it there too.
+// The node's listening sockets for clients: opened at the start, opened anew by CONFIG SET of a port
+// or of bind. The bus stays where it was opened: peers know it, and redis-server leaves it there too.
 #pragma once
 
 #include <memory>

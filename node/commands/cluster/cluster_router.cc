@@ -12,6 +12,7 @@
 //   USED               all such locks
 //   OFFSET             the replication ID, and the offset up to which this node has applied it
 //   PATTERNS           the patterns that have subscribers here
+//   PORTS              when this node started, and its router, reader and Sentinel ports
 //   RECEIVERS channel  how many would get a message here
 //   RECEIPT number     names the connection's next blocking command
 //   TAKEN number ms    whether that command, sent so long ago, may have taken an element
@@ -51,6 +52,13 @@ void reply_offset(Context& c) {
   c.reply.array(2);
   c.reply.bulk(status.replication_id);
   c.reply.integer(status.is_primary ? status.offset.value : status.applied.value);
+}
+
+void reply_ports(Context& c) {
+  c.reply.array(4);
+  c.reply.integer(c.host.diagnostics.started().time_since_epoch().count());
+  for (const uint16_t port : {c.config.router_port, c.config.router_reader_port, c.config.router_sentinel_port})
+    c.reply.integer(port);
 }
 
 // Copies of a slot that arrives as a whole are still their source's, and so are those that a move left behind.
@@ -133,6 +141,7 @@ void handlers::cluster_router(Context& c) {
   if (is("used", 0)) return reply_used_locks(c);
   if (is("time", 0)) return handlers::time(c);
   if (is("offset", 0)) return reply_offset(c);
+  if (is("ports", 0)) return reply_ports(c);
   if (is("patterns", 0)) return reply_names(c, c.host.messages.pattern_names());
   if (is("receivers", 1)) return c.reply.integer(static_cast<int64_t>(c.host.messages.receivers(c.arg(3))));
   if (is("taken", 2)) {

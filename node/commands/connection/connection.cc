@@ -86,7 +86,8 @@ bool parse_hello(Context& c, HelloOptions& o) {
 void reply_hello(Context& c) {
   resp::ReplyWriter reply(c.reply.buffer(), c.session->resp);
   const std::string& zone = c.config.availability_zone;
-  reply.map(zone.empty() ? 7 : 8);
+  const bool is_sentinel = c.session->port_role == PortRole::kSentinel;
+  reply.map((zone.empty() ? 7 : 8) - (is_sentinel ? 1 : 0));
   reply.bulk("server");
   reply.bulk("redis");
   reply.bulk("version");
@@ -96,9 +97,11 @@ void reply_hello(Context& c) {
   reply.bulk("id");
   reply.integer(static_cast<int64_t>(c.session->id));
   reply.bulk("mode");
-  reply.bulk(c.session->router || c.host.cluster.view()->lone ? "standalone" : "cluster");
-  reply.bulk("role");
-  reply.bulk(c.is_primary || c.session->router ? "master" : "replica");
+  reply.bulk(is_sentinel ? "sentinel" : c.session->router || c.host.cluster.view()->lone ? "standalone" : "cluster");
+  if (!is_sentinel) {
+    reply.bulk("role");
+    reply.bulk((c.session->router ? c.session->port_role == PortRole::kPrimary : c.is_primary) ? "master" : "replica");
+  }
   reply.bulk("modules");
   reply_modules(reply);
   if (zone.empty()) return;

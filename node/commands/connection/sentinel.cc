@@ -1,4 +1,4 @@
-// SENTINEL, and the address that it tells.
+// The replies to SENTINEL, and who may ask for them.
 #include "node/commands/connection/sentinel.h"
 
 #include <fmt/core.h>
@@ -8,10 +8,10 @@
 
 #include "node/acl/password.h"
 #include "node/commands/connection/handlers.h"
+#include "node/commands/connection/sentinel_port.h"
 #include "node/commands/help.h"
 #include "node/commands/host.h"
 #include "node/commands/text.h"
-#include "node/config/live_settings.h"
 
 namespace guccho::commands {
 namespace {
@@ -20,34 +20,9 @@ constexpr std::string_view kNoSentinelPassword = "nopass";
 constexpr std::string_view kSwitchChannel = "+switch-master";
 constexpr size_t kLongestPrimaryName = 256;
 
-struct ToldAddress {
-  std::string host;
-  std::string port;
-  bool is_shared = false;  // it leads to any node
-};
-
-ToldAddress address_for(const Session& session, const config::Config& config, const cluster::View& view) {
-  const AddressBook& book = config::live_of(config).addresses;
-  if (const auto listener = book.find(session.listener);
-      listener != book.end() && listener->second.contains(config::kAllNodes)) {
-    const OutsideAddress& outside = listener->second.at(config::kAllNodes);
-    return {outside.host, std::to_string(outside.port), true};
-  }
-  const size_t colon = session.local_address.rfind(':');
-  ToldAddress told{session.local_address.substr(0, colon), session.local_address.substr(colon + 1),
-                   !config.sentinel_host.empty()};
-  if (told.host.starts_with('[')) told.host = told.host.substr(1, told.host.size() - 2);
-  if (session.tls && view.names_for_tls && !view.self().hostname.empty()) told.host = view.self().hostname;
-  if (told.is_shared) told.host = config.sentinel_host;
-  if (config.sentinel_port != 0) told.port = std::to_string(config.sentinel_port);
-  return told;
-}
-
-std::vector<std::string_view> primary_names(std::string_view list) {
-  std::vector<std::string_view> names;
-  for (size_t at = 0; (at = list.find_first_not_of(", ", at)) != std::string_view::npos; at += names.back().size())
-    names.push_back(list.substr(at, list.find_first_of(", ", at) - at));
-  return names;
+// Redis Insight takes whatever answers SENTINEL MASTERS for a sentinel, and then shows no keys.
+bool would_mistake_port(const Session& session) {
+  return session.port_role != PortRole::kSentinel && session.name.starts_with("redisinsight");
 }
 
 class SentinelAnswers {
@@ -56,39 +31,40 @@ class SentinelAnswers {
 
   void address() {
     c_.reply.array(2);
-    c_.reply.bulk(told_.host);
-    c_.reply.bulk(told_.port);
+    c_.reply.bulk(map_.primary.host);
+    c_.reply.bulk_integer(map_.primary.port);
   }
   void primary(std::string_view name) {
-    instance(name, "master",
+    instance(name, map_.primary, "master",
              {{"role-reported", "master"},
               {"config-epoch", "0"},
-              {"num-slaves", "1"},
-              {"num-other-sentinels", std::to_string(view_->nodes.size() - 1)},
+              {"num-slaves", std::to_string(map_.replicas.size())},
+              {"num-other-sentinels", std::to_string(map_.other_sentinels)},
               {"quorum", "1"}});
   }
-  // The router port serves reads too.
   void replicas() {
-    c_.reply.array(1);
-    instance(told_.host + ":" + told_.port, "slave",
-             {{"role-reported", "slave"},
-              {"master-link-status", "ok"},
-              {"master-host", told_.host},
-              {"master-port", told_.port},
-              {"slave-priority", "100"}});
+    c_.reply.array(map_.replicas.size());
+    for (const ToldAddress& replica : map_.replicas) {
+      instance(replica.str(), replica, "slave",
+               {{"role-reported", "slave"},
+                {"master-link-status", "ok"},
+                {"master-host", map_.primary.host},
+                {"master-port", std::to_string(map_.primary.port)},
+                {"slave-priority", "100"}});
+    }
   }
-  // Clients keep these addresses for ever, so they get none of a single node.
   void sentinels() {
-    c_.reply.array(told_.is_shared ? 1 : 0);
-    if (told_.is_shared) instance(view_->self().id.view(), "sentinel", {});
+    c_.reply.array(map_.sentinels.size());
+    for (const ToldAddress& sentinel : map_.sentinels) instance(sentinel.node.view(), sentinel, "sentinel", {});
   }
 
  private:
   using Fields = std::initializer_list<std::pair<std::string_view, std::string_view>>;
 
-  void instance(std::string_view name, std::string_view flags, Fields own) {
+  void instance(std::string_view name, const ToldAddress& address, std::string_view flags, Fields own) {
+    const std::string port = std::to_string(address.port);
     const Fields common = {
-        {"name", name}, {"ip", told_.host}, {"port", told_.port}, {"runid", view_->self().id.view()}, {"flags", flags}};
+        {"name", name}, {"ip", address.host}, {"port", port}, {"runid", address.node.view()}, {"flags", flags}};
     c_.reply.map(common.size() + own.size());
     for (const Fields fields : {common, own}) {
       for (const auto& [field, value] : fields) {
@@ -99,11 +75,22 @@ class SentinelAnswers {
   }
 
   Context& c_;
-  const std::shared_ptr<const cluster::View> view_ = c_.host.cluster.view();
-  const ToldAddress told_ = address_for(*c_.session, c_.config, *view_);
+  const SentinelMap map_ = map_for(*c_.session, c_.config, *c_.host.cluster.view(), members_known_to(*c_.session));
 };
 
 }  // namespace
+
+std::vector<std::string_view> primary_names(const config::Config& config) {
+  const std::string_view list = config.sentinel_names;
+  std::vector<std::string_view> names;
+  for (size_t at = 0; (at = list.find_first_not_of(", ", at)) != std::string_view::npos; at += names.back().size())
+    names.push_back(list.substr(at, list.find_first_of(", ", at) - at));
+  return names;
+}
+
+std::span<const MemberPorts> members_known_to(const Session& session) {
+  return session.member_ports ? *session.member_ports : std::span<const MemberPorts>();
+}
 
 bool is_sentinel_password(const config::Config& config, std::string_view password) {
   return !config.sentinel_password.empty() && config.sentinel_password != kNoSentinelPassword &&
@@ -116,7 +103,8 @@ bool is_sentinel_guest(const Session& session, const config::Config& config) {
 }
 
 // An ordinary subscriber that lacks the password must get an error, and not silence.
-bool may_guest_send(const CommandSpec& spec, std::span<const std::string_view> args) {
+bool may_guest_send(const Session& session, const CommandSpec& spec, std::span<const std::string_view> args) {
+  if (session.port_role == PortRole::kSentinel) return is_served_by_sentinel(spec);
   const auto is_event = [](std::string_view name) {
     return name == "*" || name.starts_with('+') || name.starts_with('-');
   };
@@ -127,8 +115,9 @@ std::string switch_message(const Session& session, const config::Config& config,
   if (session.sentinel_name.empty() || !session.subscriptions ||
       !session.subscriptions->channels.contains(kSwitchChannel))
     return {};
-  const ToldAddress told = address_for(session, config, view);
-  if (told.is_shared) return {};
+  const SentinelMap map = map_for(session, config, view, {});
+  if (map.is_shared || session.port_role == PortRole::kSentinel) return {};
+  const ToldAddress& told = map.primary;
   resp::Buffer out;
   resp::ReplyWriter message(out, session.resp);
   message.push(3);
@@ -140,6 +129,8 @@ std::string switch_message(const Session& session, const config::Config& config,
 
 void handlers::sentinel(Context& c) {
   if (!c.session->router) return c.reply.error("ERR Only the router port answers clients of Sentinel");
+  if (would_mistake_port(*c.session) || c.session->port_role == PortRole::kReader)
+    return c.reply.error("ERR unknown command 'SENTINEL', since this port is a server");
   const auto is = [&c](std::string_view question, size_t values) {
     return c.argc() == 2 + values && equals_ignore_case(question, c.arg(1));
   };
@@ -149,7 +140,7 @@ void handlers::sentinel(Context& c) {
     return answers.address();
   }
   if (is("masters", 0)) {
-    const std::vector<std::string_view> names = primary_names(c.config.sentinel_names);
+    const std::vector<std::string_view> names = primary_names(c.config);
     c.reply.array(names.size());
     for (const std::string_view name : names) answers.primary(name);
     return;
@@ -161,7 +152,7 @@ void handlers::sentinel(Context& c) {
   if (!is("help", 0)) return subcommand_syntax_error(c);
   reply_help(c, {"GET-MASTER-ADDR-BY-NAME <name>", "    Tells the router port's address, whatever the name.",
                  "MASTERS | MASTER <name> | REPLICAS <name> | SENTINELS <name>",
-                 "    Describes the router port in each of these roles, as Sentinel clients expect.", "MYID",
+                 "    Describes the cluster's ports in these roles, as Sentinel clients expect.", "MYID",
                  "    Tells this node's ID."});
 }
 

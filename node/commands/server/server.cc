@@ -3,6 +3,7 @@
 
 #include "node/base/version.h"
 #include "node/cluster/view.h"
+#include "node/commands/connection/sentinel_port.h"
 #include "node/commands/help.h"
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"
@@ -39,6 +40,20 @@ void reply_role_of_replica(resp::ReplyWriter& reply, const ReplicationStatus& st
   reply.integer(status.link_state == "connected" ? status.read_offset.value : -1);
 }
 
+PortRole port_role_of(const Context& c) {
+  return c.session != nullptr ? c.session->port_role : PortRole::kPrimary;
+}
+
+// The reader port follows the router port.
+void reply_role_of_reader(Context& c, ReplicationStatus status) {
+  const ToldAddress primary = own_router_address(*c.session, c.config, *c.host.cluster.view());
+  status.primary_ip = primary.host;
+  status.primary_port = primary.port;
+  status.link_state = "connected";
+  status.read_offset = status.offset;
+  reply_role_of_replica(c.reply, status);
+}
+
 // ABORT comes alone; SAVE and NOSAVE exclude each other. False for a syntax error.
 bool parse_shutdown(Context& c, ShutdownOptions& o, bool& abort) {
   for (const std::string_view word : c.args.subspan(1)) {
@@ -67,6 +82,7 @@ bool parse_shutdown(Context& c, ShutdownOptions& o, bool& abort) {
 }  // namespace
 
 void info(Context& c) {
+  if (port_role_of(c) == PortRole::kSentinel) return reply_info_of_sentinel(c);
   c.reply.verbatim("txt", c.host.diagnostics.info(c.args.subspan(1), c.caller.router));
 }
 
@@ -111,7 +127,9 @@ void config_help(Context& c) {
 }
 
 void role(Context& c) {
+  if (port_role_of(c) == PortRole::kSentinel) return reply_role_of_sentinel(c);
   const ReplicationStatus status = c.host.replicas.replication_status();
+  if (port_role_of(c) == PortRole::kReader) return reply_role_of_reader(c, status);
   status.is_primary || c.caller.router ? reply_role_of_primary(c.reply, status)
                                        : reply_role_of_replica(c.reply, status);
 }

@@ -43,6 +43,7 @@ JobKind job_by_scope(const CommandSpec& spec, std::span<const std::string_view> 
 
 bool needs_other_nodes(const RouteQuestion& q, const Target& target) {
   const Fanout fanout = q.spec.fanout;
+  if (fanout == Fanout::kInfo && q.client.port_role == PortRole::kReader) return true;
   if (q.routes.is_alone || job_by_scope(q.spec, q.args, target.reach) == JobKind::kNone) return false;
   if (fanout == Fanout::kListClients || fanout == Fanout::kKillClients || fanout == Fanout::kUnblockClient)
     return q.facts.names_client_of_other_node();
@@ -76,7 +77,7 @@ bool leaves_node(const RouteQuestion& q, const Target& target) {
     case Scope::kAllNodes:
       return needs_other_nodes(q, target);
     case Scope::kNode:
-      return q.spec.fanout == Fanout::kRole && !q.routes.is_alone;
+      return q.spec.fanout == Fanout::kRole && !q.routes.is_alone && q.client.port_role == PortRole::kPrimary;
     case Scope::kConnection:
     case Scope::kRefused:
     case Scope::kUnset:
@@ -154,6 +155,10 @@ JobKind job_for(const CommandSpec& spec, std::span<const std::string_view> args,
 
 RouteChoice choose_route(const RouteQuestion& question, Target target) {
   const RouteQuestion& q = question;
+  if (q.client.port_role == PortRole::kSentinel) {
+    if (q.is_prepared || q.facts.knows_ports()) return {.kind = ChoiceKind::kHere};
+    return {.kind = ChoiceKind::kPrepared, .job = JobKind::kFindPorts};
+  }
   if (target.spans_primaries && q.may_span) target = spanning_target(target.slot, target.reach);
   if (lacks_one_primary(q)) target = {.nowhere_whole = true, .refusal = Refusal::other(routing::kNeedsOnePrimary)};
   // After an error reply, ioredis forgets its channels. After a closed connection, it subscribes at another node.

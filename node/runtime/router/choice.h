@@ -26,6 +26,7 @@ enum class JobKind : uint8_t {
   kFetchScript,
   kCountReceivers,
   kOpenRelay,
+  kFindPorts,
 };
 
 // What only the worker can find out about the command and its client. The choice asks only what it needs.
@@ -43,6 +44,7 @@ class RouteFacts {
   virtual bool has_busy_script() const = 0;
   virtual bool knows_receivers(std::string_view channel) const = 0;
   virtual bool needs_relay() const = 0;
+  virtual bool knows_ports() const = 0;
   virtual bool has_lane(Slot slot) const = 0;
   virtual bool has_written_elsewhere() const = 0;
   virtual bool names_client_of_other_node() const = 0;

@@ -84,6 +84,7 @@ class Router::Facts final : public RouteFacts {
            router_.worker_.node().bus_outbox.is_informed(router_.upstreams_.now());
   }
   bool needs_relay() const override { return !Relay::topics_of(spec_, args_).empty(); }
+  bool knows_ports() const override { return router_.ports_.is_current(router_.upstreams_.now()); }
   bool has_lane(Slot slot) const override { return router_.lanes_.hold(c_, slot); }
   bool has_written_elsewhere() const override { return !c_.routed.wrote_at.empty() || c_.routed.lost_writes; }
   bool names_client_of_other_node() const override {
@@ -139,6 +140,8 @@ Procedure Router::procedure_of(JobKind job, const CommandSpec& spec) {
       return with_state(procedures::count_receivers, receivers_);
     case JobKind::kOpenRelay:
       return with_state(procedures::open_relay, relay_);
+    case JobKind::kFindPorts:
+      return [this](Job& finder) { return ports_.prepare(finder); };
     case JobKind::kNone:
       break;
   }
@@ -173,6 +176,7 @@ Forwarder::Way Router::choose(Connection& c, const CommandSpec& spec, std::span<
 
 Forwarder::Way Router::run_choice(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
                                   RouteChoice::Kind kind, Target& target) {
+  if (c.port_role == PortRole::kSentinel) ports_.inform(c);
   if (spec.has(commands::kBlocking)) jobs_.note_blocking(c.id);
   if (const std::optional<Way> way = choose_replica(c, spec, args, target)) return *way;
   if (kind == RouteChoice::Kind::kHere) return Way::kHere;
@@ -192,7 +196,7 @@ std::optional<Forwarder::Way> Router::choose_replica(Connection& c, const Comman
   using Choice = ReplicaReads::Choice;
   const bool about_data =
       spec.scope != Scope::kConnection && spec.scope != Scope::kNode && spec.scope != Scope::kAllNodes;
-  if (worker_.config().router_read_from == config::ReadFrom::kPrimary || !about_data) return std::nullopt;
+  if (read_from_for(c, worker_.config()) == config::ReadFrom::kPrimary || !about_data) return std::nullopt;
   c.routed.read_replica &= c.has_outstanding();
   const bool in_slot =
       spec.where == commands::Where::kOwner && target.reach == Reach::kSlot && !checks_rights_itself(spec, args);
@@ -378,7 +382,9 @@ void Router::step() {
   lanes_.step();
   relay_.step();
   tracking_.keep_limit();  // a limit may have been lowered
-  if (worker_.config().router_read_from == config::ReadFrom::kPrimary) replica_reads_.clear();
+  const config::ReadFrom read_from = worker_.config().router_read_from;
+  if (std::exchange(seen_read_from_, read_from) != read_from) replica_reads_.clear();
+  ports_.step(upstreams_.now());
   // UNWATCH and DISCARD do not come here.
   std::erase_if(coordinator_.watches, [this](const auto& entry) {
     return !worker_.find_connection(entry.first)->transaction.watches_elsewhere &&

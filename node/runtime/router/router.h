@@ -11,6 +11,7 @@
 
 #include "node/runtime/router/choice.h"
 #include "node/runtime/router/commit/lock_recovery.h"
+#include "node/runtime/router/fanout/port_directory.h"
 #include "node/runtime/router/fanout/procedures.h"
 #include "node/runtime/router/fanout/script_copier.h"
 #include "node/runtime/router/forwarding/lanes.h"
@@ -85,6 +86,7 @@ class Router final : public Forwarder {
   Lanes lanes_;
   // fanout/
   ScriptCopier script_copier_{upstreams_, jobs_};
+  PortDirectory ports_{worker_, worker_.connections(), jobs_};
   procedures::CountedReceivers receivers_;
   // commit/ and transactions/
   LockRecovery lock_recovery_{worker_, {worker_.owner_steps(), jobs_}};
@@ -99,6 +101,7 @@ class Router final : public Forwarder {
   Jobs jobs_;
 
   Upstream* chosen_replica_ = nullptr;  // by choose(), for take()
+  config::ReadFrom seen_read_from_ = config::ReadFrom::kPrimary;
   uint64_t seen_view_ = 0;
   size_t known_nodes_ = 0;                           // in that view
   std::vector<std::pair<NodeId, bool>> lost_nodes_;  // sorted; true once the node is suspected

@@ -207,6 +207,7 @@ struct FakeHost : ClusterHost,
   std::vector<acl::LogEntry> denials(size_t count) const override;
   void forget_denials() override { noted_denials.clear(); }
   uint64_t next_random() override { return Rng(random++).next(); }
+  UnixMillis started() const override { return {}; }
   Micros wall_clock() override { return Micros(1'700'000'000'000'042); }
   FileOrder file_order = FileOrder::kStarted;
   void save(bool reload, Deferred) override { calls.push_back(reload ? "reload" : "save"); }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/commands/connection/sentinel_map.h"
 #include "node/commands/text.h"
 #include "node/metrics/info.h"
 #include "node/metrics/standalone.h"
@@ -45,6 +46,21 @@ size_t fewest_replicas(const routing::RouteTable& routes) {
   return fewest.value_or(0);
 }
 
+void show_as_reader(metrics::Snapshot& snapshot, const Job& job) {
+  const commands::ToldAddress primary = commands::own_router_address(*job.client, job.worker.config(), job.view());
+  const metrics::ReplicationPart& own = snapshot.replication;
+  snapshot.server.tcp_port = job.worker.config().router_reader_port;
+  snapshot.replication = {.is_replica = true,
+                          .master_host = primary.host,
+                          .master_port = primary.port,
+                          .master_link_up = true,
+                          .master_last_io_seconds = 0,
+                          .replica_read_offset = own.offset,
+                          .replica_offset = own.offset,
+                          .replid = own.replid,
+                          .offset = own.offset};
+}
+
 }  // namespace
 
 // Clients ask it to learn whether the server is up. So it never fails: the totals lack a node that does not answer.
@@ -71,9 +87,11 @@ Steps info(Job& job) {
   // A client would connect to the ports that it reads here, and a cluster port answers it with MOVED.
   snapshot.server.tcp_port = job.worker.config().router_port;
   const std::string replicas = lines_without_addresses(std::exchange(snapshot.replication.replicas, {}));
+  const bool is_reader = job.client->port_role == PortRole::kReader;
+  if (is_reader) show_as_reader(snapshot, job);
   std::string text = with_totals(metrics::info(snapshot, sections), infos);
   constexpr std::string_view kCount = "\nconnected_slaves:0\r\n";
-  if (const size_t at = text.find(kCount); at != std::string::npos)
+  if (const size_t at = text.find(kCount); at != std::string::npos && !is_reader)
     text.replace(at, kCount.size(),
                  fmt::format("\nconnected_slaves:{}\r\n{}", fewest_replicas(job.worker.routes()), replicas));
   if (silent_primaries != 0) text += fmt::format("\r\n# Router\r\nprimaries_not_counted:{}\r\n", silent_primaries);

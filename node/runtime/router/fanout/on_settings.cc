@@ -16,9 +16,9 @@ namespace {
 
 // Its value is an address, a file, a rank or a limit of the machine, which differ from node to node.
 bool is_about_one_node(const config::Directive& directive) {
-  constexpr std::string_view kBeginnings[] = {"availability-zone", "bind",        "cluster-announce-",
-                                              "memory-limit",      "port",        "replica-announce",
-                                              "replica-priority",  "router-port", "tls-"};
+  constexpr std::string_view kBeginnings[] = {
+      "availability-zone", "bind",        "cluster-announce-",  "memory-limit",         "port", "replica-announce",
+      "replica-priority",  "router-port", "router-reader-port", "router-sentinel-port", "tls-"};
   return directive.has(config::kProtected) ||
          std::ranges::any_of(kBeginnings, [&](std::string_view text) { return directive.name.starts_with(text); });
 }

@@ -13,6 +13,11 @@
 
 namespace guccho::runtime {
 
+inline config::ReadFrom read_from_for(const Connection& c, const config::Config& config) {
+  const bool needs_replica = c.port_role == PortRole::kReader && config.router_read_from == config::ReadFrom::kPrimary;
+  return needs_replica ? config::ReadFrom::kReplica : config.router_read_from;
+}
+
 class ReplicaReads {
  public:
   // Reads at the primary before a replica is asked: after a write, and after one was found behind.

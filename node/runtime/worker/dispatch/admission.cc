@@ -8,6 +8,7 @@
 
 #include "node/base/log.h"
 #include "node/commands/connection/sentinel.h"
+#include "node/commands/connection/sentinel_port.h"
 #include "node/commands/permission.h"
 #include "node/commands/scripts/scripting.h"
 #include "node/commands/search/handlers.h"
@@ -60,7 +61,7 @@ struct Login : Check {
   Admitted run(Connection& c, const Dispatch& d) const {
     if (c.authenticated || d.spec.has(commands::kNoAuth)) return Admitted::kPassed;
     if (node_.users.password_required()) {
-      const bool may = commands::may_guest_send(d.spec, d.args) && commands::is_sentinel_guest(c, worker_.config());
+      const bool may = commands::may_guest_send(c, d.spec, d.args) && commands::is_sentinel_guest(c, worker_.config());
       return may ? Admitted::kPassed : refused(c, &d.spec, "NOAUTH Authentication required.");
     }
     c.authenticated = true;
@@ -93,6 +94,19 @@ struct Flags : Check {
     d.about_transaction = d.spec.is_about_transaction();
     d.queueing = c.transaction.active && !d.about_transaction && !d.spec.has(commands::kNeverQueued);
     return Admitted::kPassed;
+  }
+};
+
+// The reader port and the Sentinel port serve only a part of the router port's commands.
+struct Port : Check {
+  bool applies(const Connection& c, const CommandSpec& /*spec*/, Slot /*slot*/) const {
+    return c.port_role != PortRole::kPrimary;
+  }
+  Admitted run(Connection& c, const Dispatch& d) const {
+    if (c.port_role == PortRole::kSentinel && !commands::is_served_by_sentinel(d.spec))
+      return refused(c, &d.spec, commands::arity_error(nullptr, d.args));
+    const bool is_refused = c.port_role == PortRole::kReader && (d.flags & commands::kWrite) != 0;
+    return is_refused ? refused(c, &d.spec, kReadonlyError) : Admitted::kPassed;
   }
 };
 
@@ -412,8 +426,8 @@ struct List {
   }
 };
 
-using All = List<Login, Rights, Flags, WriteLine, Pause, HeldSlots, BusyScript, OlderMembers, Intake, Way, OwnState,
-                 KindAndSection, Locks>;
+using All = List<Login, Rights, Flags, Port, WriteLine, Pause, HeldSlots, BusyScript, OlderMembers, Intake, Way,
+                 OwnState, KindAndSection, Locks>;
 
 }  // namespace checks
 }  // namespace

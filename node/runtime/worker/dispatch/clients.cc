@@ -20,11 +20,12 @@ constexpr Millis kRest{100};
 
 // ---- the beginning, and going on ----
 
-void Clients::adopt(net::Stream stream, const net::Accepted& peer, bool router, bool by_listener) {
+void Clients::adopt(net::Stream stream, const net::Accepted& peer, bool router, bool by_listener, PortRole role) {
   auto connection = std::make_unique<Connection>(worker_, for_connections_, std::move(stream));
   connection->id = node_.clients.next_id();
   connection->worker = worker_.index();
   connection->router = router;
+  connection->port_role = role;
   if (router) connection->window = Connection::kFirstWindow;
   connection->listener = by_listener ? peer.local_port : 0;
   connection->ipv6 = peer.local_ip.contains(':');

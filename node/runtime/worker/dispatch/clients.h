@@ -44,7 +44,8 @@ class Clients {
   };
   Clients(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
-  void adopt(net::Stream stream, const net::Accepted& peer, bool router, bool by_listener = false);
+  void adopt(net::Stream stream, const net::Accepted& peer, bool router, bool by_listener = false,
+             PortRole role = PortRole::kPrimary);
   // The other end of the stream is this worker's router.
   void adopt_internal(net::Stream stream);
   // Inside the exclusive section: the connection's commands that wait here get its user's present rules.

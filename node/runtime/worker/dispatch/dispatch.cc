@@ -20,6 +20,11 @@ uint64_t number_to_keep(const Connection& c, uint32_t flags) {
   return c.numbering.session != 0 && (has_effect(flags) || c.numbering.keeps_read) ? c.numbering.next : 0;
 }
 
+// Such a script would run at a primary, where only its read-only form keeps it from writing.
+bool may_run_writes(const CommandSpec& spec) {
+  return commands::is_script_call(spec) && !spec.has(commands::kReadonly);
+}
+
 }  // namespace
 
 // ---- dispatching ----
@@ -112,6 +117,12 @@ Dispatched Dispatcher::dispatch_once(Connection& c, std::span<const std::string_
                                      const Ahead::Command& known_before) {
   Admitted admitted = Admission::check_form(c, known_before.spec, args);
   if (admitted == Admitted::kPassed) {
+    if (c.port_role == PortRole::kReader && may_run_writes(*known_before.spec)) [[unlikely]] {
+      std::vector<std::string_view> words(args.begin(), args.end());
+      const std::string name = std::string(known_before.spec->name) + "_ro";
+      words[0] = name;
+      return dispatch_once(c, words, {.spec = commands::resolve(words)});
+    }
     Dispatch d{.spec = *known_before.spec, .args = args};
     if (known_before.key) d.first_slot = known_before.key->slot;
     admitted = uses_.admission.admit(c, d);

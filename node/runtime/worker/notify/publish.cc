@@ -88,8 +88,8 @@ const NodeId& shard_of(const cluster::NodeView& n) {
 
 void PubSub::subscribed(Connection& c, SubscriptionKind kind, std::string_view name) {
   if (c.kind == SessionKind::kNormal) c.kind = SessionKind::kPubsub;
-  // A guest of Sentinel must get no message, and take little memory.
-  if (!c.authenticated) {
+  // A guest of Sentinel and a client of the Sentinel port must get no published message, and take little memory.
+  if (!c.authenticated || c.port_role == PortRole::kSentinel) {
     constexpr size_t kMostOfGuest = 32;
     if (c.subscriptions->channels.size() + c.subscriptions->patterns.size() > kMostOfGuest) c.close_soon();
     return;
