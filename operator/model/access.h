@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/base/port_role.h"
 #include "node/base/time.h"
 
 namespace guccho::ops {
@@ -43,6 +44,17 @@ struct ListenerSpec {
   std::vector<std::string> allow_from;
   std::map<std::string, std::string> service_fields;  // these go into the spec of the Services as they are
   friend bool operator==(const ListenerSpec&, const ListenerSpec&) = default;
+};
+
+// The ports beside the router port.
+struct PortsSpec {
+  bool reader = false;
+  bool sentinel = false;
+
+  bool has(PortRole role) const {
+    return role == PortRole::kPrimary || (role == PortRole::kReader ? reader : sentinel);
+  }
+  friend bool operator==(const PortsSpec&, const PortsSpec&) = default;
 };
 
 // Each is a JSON list of NetworkPolicyPeers.

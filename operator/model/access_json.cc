@@ -94,6 +94,8 @@ std::string_view to_string(ClientCertificates demand) {
 void read_access(const nlohmann::json& spec, RedisClusterSpec& out) {
   if (spec.contains("tls")) out.tls = tls_of(spec.at("tls"));
   if (spec.contains("nodeTLS")) out.node_tls = node_tls_of(spec.at("nodeTLS"));
+  if (const auto ports = spec.find("ports"); ports != spec.end())
+    out.ports = {.reader = ports->value("reader", false), .sentinel = ports->value("sentinel", false)};
   for (const auto& listener : spec.value("listeners", nlohmann::json::array())) {
     out.listeners.push_back(listener_of(listener));
   }
@@ -107,6 +109,8 @@ void read_access(const nlohmann::json& spec, RedisClusterSpec& out) {
 void write_access(const RedisClusterSpec& spec, Ordered& out) {
   if (spec.tls) out["tls"] = tls_json(*spec.tls);
   if (spec.node_tls) out["nodeTLS"] = to_string(*spec.node_tls);
+  if (spec.ports.reader) out["ports"]["reader"] = true;
+  if (spec.ports.sentinel) out["ports"]["sentinel"] = true;
   for (const ListenerSpec& listener : spec.listeners) out["listeners"].push_back(listener_json(listener));
   if (const auto& policy = spec.network_policy) {
     out["networkPolicy"]["clientsFrom"] = Ordered::parse(policy->clients_from);

@@ -75,7 +75,9 @@ LocalSpec local_of(const json& in) {
   return {.host = in.at("host"),
           .first_port = in.value("firstPort", uint16_t{0}),
           .first_router_port = in.value("firstRouterPort", uint16_t{0}),
-          .first_metrics_port = in.value("firstMetricsPort", uint16_t{0})};
+          .first_metrics_port = in.value("firstMetricsPort", uint16_t{0}),
+          .first_reader_port = in.value("firstReaderPort", uint16_t{0}),
+          .first_sentinel_port = in.value("firstSentinelPort", uint16_t{0})};
 }
 
 SlotMovesSpec slot_moves_of(const json& in) {

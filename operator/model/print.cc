@@ -79,6 +79,8 @@ Ordered spec_json(const RedisClusterSpec& spec) {
   if (spec.local.first_port) out["local"]["firstPort"] = spec.local.first_port;
   if (spec.local.first_router_port) out["local"]["firstRouterPort"] = spec.local.first_router_port;
   if (spec.local.first_metrics_port) out["local"]["firstMetricsPort"] = spec.local.first_metrics_port;
+  if (spec.local.first_reader_port) out["local"]["firstReaderPort"] = spec.local.first_reader_port;
+  if (spec.local.first_sentinel_port) out["local"]["firstSentinelPort"] = spec.local.first_sentinel_port;
   return out;
 }
 

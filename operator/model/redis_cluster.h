@@ -77,7 +77,9 @@ struct LocalSpec {
   std::string host;         // address of every node
   uint16_t first_port = 0;  // client port of the first node; the next ones follow; 0: the backend's default
   uint16_t first_router_port = 0;
-  uint16_t first_metrics_port = 0;  // 0: nodes have none
+  uint16_t first_metrics_port = 0;  // 0: nodes have none, as for the next two
+  uint16_t first_reader_port = 0;
+  uint16_t first_sentinel_port = 0;
   friend bool operator==(const LocalSpec&, const LocalSpec&) = default;
 };
 
@@ -140,6 +142,7 @@ struct RedisClusterSpec {
   std::vector<std::string> inherited_annotations;
   std::optional<TlsSpec> tls;
   std::optional<NodeTls> node_tls;
+  PortsSpec ports;
   std::vector<ListenerSpec> listeners;
   std::optional<NetworkPolicySpec> network_policy;
   std::optional<int> rotation_grace_seconds;

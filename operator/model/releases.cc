@@ -50,7 +50,11 @@ std::string field_too_new(const RedisCluster& cluster) {
   if (spec.acknowledge_replica) field = "durability";
   if (spec.tls) field = "tls";
   if (spec.linearizable_reads) field = "durability.linearizableReads";
-  const std::string_view first = spec.linearizable_reads ? kFirstHealingRelease : kFirstLiveRelease;
+  std::string_view first = spec.linearizable_reads ? kFirstHealingRelease : kFirstLiveRelease;
+  if (spec.ports != PortsSpec()) field = "ports";
+  if (spec.local.first_reader_port != 0) field = "local.firstReaderPort";
+  if (spec.local.first_sentinel_port != 0) field = "local.firstSentinelPort";
+  if (field == "ports" || field.starts_with("local.")) first = kFirstPortsRelease;
   if (field.empty() || runs_at_least(cluster, first)) return {};
   return fmt::format("spec.{}: nodes before {} lack it, so raise spec.version", field, first);
 }

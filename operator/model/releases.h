@@ -24,6 +24,8 @@ inline constexpr std::string_view kFirstHealingRelease = "0.3.0";
 inline constexpr std::string_view kFirstSeededRelease = "0.4.0";
 // A node knows whether its volume was last used in this cluster (node/runtime/site.h).
 inline constexpr std::string_view kFirstSitedRelease = "0.5.0";
+// It has the reader port and the Sentinel port.
+inline constexpr std::string_view kFirstPortsRelease = "0.5.0";
 
 // Nodes that start by this resource are of this release or a later one.
 bool runs_at_least(const RedisCluster& cluster, std::string_view release);

@@ -119,6 +119,8 @@ std::string later_fields(const RedisClusterSpec& spec) {
   }
   for (const std::string& secret : spec.image_pull_secrets) text += fmt::format("imagePullSecret {}\n", secret);
   if (spec.local.first_metrics_port != 0) text += fmt::format("firstMetricsPort {}\n", spec.local.first_metrics_port);
+  if (spec.local.first_reader_port != 0 || spec.local.first_sentinel_port != 0)
+    text += fmt::format("furtherPorts {} {}\n", spec.local.first_reader_port, spec.local.first_sentinel_port);
   if (spec.placement.topology_key != defaults.placement.topology_key || spec.placement.required) {
     text += fmt::format("placement {} {}\n", spec.placement.topology_key, spec.placement.required);
   }

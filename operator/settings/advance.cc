@@ -51,7 +51,9 @@ std::optional<Trouble> obstacle_to(const SettingsStep& step, const config::LiveD
   trial.directives = wanted;
   Judgement judgement = step.situation.judge(trial);
   if (judgement.kind == Judgement::Kind::kNobodyAnswers) {
-    const auto loaded = config::with_live_settings({}, trial);
+    config::Config base;
+    base.router_port = 1;  // each node has one, and other ports need it
+    const auto loaded = config::with_live_settings(base, trial);
     judgement = loaded ? Judgement{Judgement::Kind::kTaken} : Judgement{Judgement::Kind::kRefused, loaded.error().text};
   }
   if (judgement.kind == Judgement::Kind::kTaken) return std::nullopt;
@@ -77,6 +79,10 @@ void advance_directives(SettingsStep& step) {
   if (step.spec.acknowledge_replica && can_acknowledge) wanted["acknowledge"] = "replica";
   const bool can_probe = directives.contains("linearizable-reads") || step.situation.all_probe_reads;
   if (step.spec.linearizable_reads && can_acknowledge && can_probe) wanted["linearizable-reads"] = "yes";
+  // The same change may bring the release that has these ports.
+  for (const auto& [name, value] : step.sources.port_directives) {
+    if (step.situation.rolled_out || directives.contains(name)) wanted.try_emplace(name, value);
+  }
   if (step.stored.isolates_shards) wanted.try_emplace(kFullCoverage, "no");
   if (wanted == directives) return;
   if (auto obstacle = obstacle_to(step, wanted)) return step.trouble(std::move(*obstacle));
@@ -122,24 +128,34 @@ void advance_addresses(SettingsStep& step, uint16_t port, const ListenerSource& 
   if (addresses.empty()) step.next.live.addresses.erase(port);
 }
 
+void advance_listener(SettingsStep& step, const std::string& name, config::ListenerPort wanted) {
+  auto& listeners = step.next.live.listeners;
+  if (!listeners.contains(name)) {
+    if (!step.everywhere()) return;
+    wanted.port = free_listener_port(step);
+    listeners.emplace(name, wanted);
+  }
+  const auto source = step.sources.listeners->find(name);
+  if (source != step.sources.listeners->end()) advance_addresses(step, listeners.at(name).port, source->second);
+}
+
 void advance_listeners(SettingsStep& step) {
   config::LiveSettings& live = step.next.live;
   const bool allowed = step.sources.listeners && !live.open && !step.stored.live.open;
   std::erase_if(live.listeners, [&](const auto& entry) {
-    const auto wanted = std::ranges::find(step.spec.listeners, entry.first, &ListenerSpec::name);
-    const bool stays = allowed && wanted != step.spec.listeners.end() && wanted->to_nodes != entry.second.router;
+    const auto wanted = std::ranges::find(step.spec.listeners, router_listener_of(entry.first), &ListenerSpec::name);
+    const bool stays = allowed && wanted != step.spec.listeners.end() && wanted->to_nodes != entry.second.router &&
+                       step.spec.ports.has(entry.second.role);
     if (!stays) live.addresses.erase(entry.second.port);
     return !stays;
   });
   if (!allowed) return;
   for (const ListenerSpec& wanted : step.spec.listeners) {
-    if (!live.listeners.contains(wanted.name)) {
-      if (!step.everywhere()) continue;
-      live.listeners.emplace(wanted.name, config::ListenerPort{free_listener_port(step), !wanted.to_nodes});
+    for (const PortRole role : kPortRoles) {
+      const bool is_open = live.directives.contains(fmt::format("router-{}-port", port_name(role)));
+      if (role == PortRole::kPrimary || (!wanted.to_nodes && is_open && step.spec.ports.has(role)))
+        advance_listener(step, listener_name(wanted.name, role), {.router = !wanted.to_nodes, .role = role});
     }
-    const auto source = step.sources.listeners->find(wanted.name);
-    if (source != step.sources.listeners->end())
-      advance_addresses(step, live.listeners.at(wanted.name).port, source->second);
   }
 }
 

@@ -54,8 +54,9 @@ struct SettingsSources {
   std::optional<std::map<std::string, ListenerSource>> listeners;  // nothing: this world has none
   std::map<InstanceId, std::string> host_names;                    // as the nodes announce them
 
-  bool closes_bus = false;     // a new cluster's default
-  std::optional<Millis> poll;  // nothing tells of a change, so the operator looks this often
+  config::LiveDirectives port_directives;  // for spec.ports
+  bool closes_bus = false;                 // a new cluster's default
+  std::optional<Millis> poll;              // nothing tells of a change, so the operator looks this often
   std::vector<Trouble> troubles;
 };
 

@@ -98,15 +98,23 @@ std::string for_place(std::string text, const RedisCluster& cluster, std::option
 }
 
 json listener_service(const RedisCluster& cluster, const ListenerSpec& listener, std::optional<InstanceId> place,
-                      uint16_t port) {
+                      const std::map<std::string, config::ListenerPort>& open) {
   json metadata = metadata_of(cluster, listener_service_name(cluster.key.name, listener.name, place));
   metadata["labels"][kListenerLabel] = listener.name;
   json outside = {{"name", place ? "redis" : "router"},
                   {"port", place ? kPort : kRouterPort},
-                  {"targetPort", port},
+                  {"targetPort", open.at(listener.name).port},
                   {"protocol", "TCP"}};
   if (listener.node_port != 0) outside["nodePort"] = listener.node_port;
   json spec = {{"type", listener.type}, {"ports", json::array({outside})}};
+  for (const PortRole role : {PortRole::kReader, PortRole::kSentinel}) {
+    const auto further = open.find(listener_name(listener.name, role));
+    if (further == open.end()) continue;
+    spec["ports"].push_back({{"name", port_name(role)},
+                             {"port", port_of(role)},
+                             {"targetPort", further->second.port},
+                             {"protocol", "TCP"}});
+  }
   spec["selector"][kClusterLabel] = cluster.key.name;
   if (place) {
     spec["selector"]["statefulset.kubernetes.io/pod-name"] = pod_name(cluster.key.name, *place);
@@ -127,8 +135,12 @@ json network_policy(const RedisCluster& cluster, const SettingsRecord* record, c
     operators.push_back(pods_with("app.kubernetes.io/name", std::string(kManager)));
     operators[0]["namespaceSelector"]["matchLabels"]["kubernetes.io/metadata.name"] = operator_namespace;
   }
+  std::vector<uint16_t> for_clients = {kPort};
+  for (const PortRole role : kPortRoles) {
+    if (cluster.spec.ports.has(role)) for_clients.push_back(port_of(role));
+  }
   json rules = json::array({ingress_rule(json::array({own}), {kPort, kRouterPort, kBusPort}),
-                            ingress_rule(clients, {kPort, kRouterPort}), ingress_rule(operators, {kAdminPort})});
+                            ingress_rule(clients, for_clients), ingress_rule(operators, {kAdminPort})});
   if (const json scrapers = as_stored_peers(cluster.spec.network_policy->metrics_from); !scrapers.empty()) {
     rules.push_back(ingress_rule(scrapers, {kMetricsPort}));
   }

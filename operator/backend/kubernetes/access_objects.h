@@ -22,9 +22,9 @@ json user_secret(const RedisCluster& cluster, const SettingsRecord& record, cons
 // Whether that Secret belongs to this RedisUser, or is left from one of its name and has no owner.
 bool is_secret_of(const json& secret, const RedisCluster& cluster, const RedisUser& user);
 
-// `place`: for the target Nodes. `port` is the nodes' port of this listener.
+// `place`: for the target Nodes. `open`: the nodes' listeners, with this one among them.
 json listener_service(const RedisCluster& cluster, const ListenerSpec& listener, std::optional<InstanceId> place,
-                      uint16_t port);
+                      const std::map<std::string, config::ListenerPort>& open);
 // With the pod's name in the place of "{pod}", or the cluster's.
 std::string for_place(std::string text, const RedisCluster& cluster, std::optional<InstanceId> place);
 

@@ -62,6 +62,8 @@ std::string ascii_only(std::string text) {
 
 std::optional<ConfigProblem> config_problem(const RedisCluster& cluster) {
   if (std::string refused = refused_field(cluster); !refused.empty()) return ConfigProblem{std::move(refused)};
+  if (cluster.spec.ports.reader && std::ranges::count(cluster.spec.listeners, "ro", &ListenerSpec::name) != 0)
+    return ConfigProblem{"spec.ports.reader: the listener 'ro' has the name of its Service, so rename that listener"};
   const auto release = release_of_nodes(cluster);
   for (const auto& [name, since] : kLaterDirectives) {
     if (!release || *release >= *version_numbers(since) || !cluster.spec.config.contains(name)) continue;

@@ -42,6 +42,9 @@ std::string pod_host(const ObjectKey& cluster, std::string_view pod) {
 std::string nodes_service_name(std::string_view cluster) {
   return fmt::format("{}-nodes", cluster);
 }
+std::string reader_service_name(std::string_view cluster) {
+  return fmt::format("{}-ro", cluster);
+}
 std::string app_secret_name(std::string_view cluster) {
   return fmt::format("{}-app", cluster);
 }

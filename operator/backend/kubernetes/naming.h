@@ -58,10 +58,16 @@ inline constexpr const char* kSteerAnnotation = "guccho.io/next-machine";
 // Every pod has an address of its own, so that all have the same ports.
 inline constexpr uint16_t kPort = 6379;
 inline constexpr uint16_t kRouterPort = 6380;
+inline constexpr uint16_t kReaderPort = 6381;
+inline constexpr uint16_t kSentinelPort = 26379;
 inline constexpr uint16_t kBusPort = 16379;
 inline constexpr uint16_t kAdminPort = 7379;
 inline constexpr uint16_t kMetricsPort = 9121;
 inline constexpr uint16_t kHealthPort = 8079;
+
+constexpr uint16_t port_of(PortRole role) {
+  return role == PortRole::kPrimary ? kRouterPort : role == PortRole::kReader ? kReaderPort : kSentinelPort;
+}
 
 // The name in the certificates of a cluster's nodes. What tells clusters apart is the authority.
 inline constexpr const char* kAdminServerName = "guccho-node";
@@ -80,6 +86,8 @@ std::string pod_host(const ObjectKey& cluster, std::string_view pod);
 
 // "shop-nodes": the headless Service that gives pods their names.
 std::string nodes_service_name(std::string_view cluster);
+// "shop-ro": the Service of the reader port.
+std::string reader_service_name(std::string_view cluster);
 // "shop-app": how an application connects.
 std::string app_secret_name(std::string_view cluster);
 // "shop-auth": the password as the nodes read it.

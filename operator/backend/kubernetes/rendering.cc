@@ -19,6 +19,18 @@ json port(const char* name, uint16_t number) {
   return {{"name", name}, {"port", number}, {"targetPort", name}, {"protocol", "TCP"}};
 }
 
+// Pods do not name these ports, so that opening one restarts none.
+json further_port(PortRole role, uint16_t number) {
+  return {{"name", port_name(role)}, {"port", number}, {"targetPort", port_of(role)}, {"protocol", "TCP"}};
+}
+
+json service_of_ready_pods(const RedisCluster& cluster, const std::string& name, const json& ports) {
+  return {{"apiVersion", "v1"},
+          {"kind", "Service"},
+          {"metadata", metadata_of(cluster, name)},
+          {"spec", {{"type", "ClusterIP"}, {"selector", {{kClusterLabel, cluster.key.name}}}, {"ports", ports}}}};
+}
+
 }  // namespace
 
 json labels_of(const RedisCluster& cluster) {
@@ -125,13 +137,25 @@ json app_secret(const RedisCluster& cluster, std::string_view password) {
 }
 
 json service(const RedisCluster& cluster) {
-  return {{"apiVersion", "v1"},
-          {"kind", "Service"},
-          {"metadata", metadata_of(cluster, cluster.key.name)},
-          {"spec",
-           {{"type", "ClusterIP"},
-            {"selector", {{kClusterLabel, cluster.key.name}}},
-            {"ports", json::array({port("redis", kPort), port("router", kRouterPort)})}}}};
+  json ports = json::array({port("redis", kPort), port("router", kRouterPort)});
+  for (const PortRole role : {PortRole::kReader, PortRole::kSentinel}) {
+    if (cluster.spec.ports.has(role)) ports.push_back(further_port(role, port_of(role)));
+  }
+  return service_of_ready_pods(cluster, cluster.key.name, ports);
+}
+
+json reader_service(const RedisCluster& cluster) {
+  return service_of_ready_pods(cluster, reader_service_name(cluster.key.name),
+                               json::array({further_port(PortRole::kReader, kRouterPort)}));
+}
+
+config::LiveDirectives port_directives(const RedisCluster& cluster) {
+  config::LiveDirectives out;
+  if (cluster.spec.ports.reader) out["router-reader-port"] = std::to_string(kReaderPort);
+  if (!cluster.spec.ports.sentinel) return out;
+  out["router-sentinel-port"] = std::to_string(kSentinelPort);
+  out["sentinel-host"] = service_host(cluster.key);
+  return out;
 }
 
 json nodes_service(const RedisCluster& cluster) {

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "node/base/result.h"
+#include "node/config/live_settings.h"
 #include "operator/model/redis_cluster.h"
 
 namespace guccho::ops::kubernetes {
@@ -34,8 +35,12 @@ std::vector<std::string> overridden_directives(const RedisCluster& cluster);
 json auth_secret(const RedisCluster& cluster, std::string_view password);
 json app_secret(const RedisCluster& cluster, std::string_view password);
 
-// Ready nodes, for applications: the cluster port and the router port.
+// Ready nodes, for applications: the cluster port, the router port, and those of spec.ports.
 json service(const RedisCluster& cluster);
+// The reader port, under the router port's number.
+json reader_service(const RedisCluster& cluster);
+// The live directives that open the ports of spec.ports.
+config::LiveDirectives port_directives(const RedisCluster& cluster);
 // Every node, ready or not: nodes find each other by its names.
 json nodes_service(const RedisCluster& cluster);
 

@@ -51,6 +51,7 @@ class SourceReader {
 
   SettingsSources read() {
     out_.closes_bus = true;
+    out_.port_directives = port_directives(cluster_);
     const std::string host = service_host(cluster_.key);
     out_.names = {host, pod_host(cluster_.key, "*")};
     // Only an issued certificate must have the other forms of these names.
@@ -58,6 +59,12 @@ class SourceReader {
       const std::string& name = cluster_.key.name;
       out_.names.insert(out_.names.end(),
                         {name, name + "." + cluster_.key.namespace_name, host + ".cluster.local", "localhost"});
+      if (cluster_.spec.ports.reader) {
+        const std::string reader = reader_service_name(name);
+        out_.names.push_back(reader);
+        for (const char* domain : {"", ".svc", ".svc.cluster.local"})
+          out_.names.push_back(fmt::format("{}.{}{}", reader, cluster_.key.namespace_name, domain));
+      }
       // Clients accept no wildcard before a single label, so the shortest form has the namespace.
       const std::string nodes = nodes_service_name(name) + "." + cluster_.key.namespace_name;
       out_.names.insert(out_.names.end(), {"*." + nodes, "*." + nodes + ".svc.cluster.local"});
@@ -75,8 +82,12 @@ class SourceReader {
         out_.host_names[place] = pod_host(cluster_.key, pod_name(cluster_.key.name, place));
       }
     }
-    for (const ListenerSpec& listener : cluster_.spec.listeners)
-      (*out_.listeners)[listener.name] = read_listener(listener);
+    for (const ListenerSpec& listener : cluster_.spec.listeners) {
+      for (const PortRole role : kPortRoles) {
+        if (listener.to_nodes ? role == PortRole::kPrimary : cluster_.spec.ports.has(role))
+          (*out_.listeners)[listener_name(listener.name, role)] = read_listener(listener, role);
+      }
+    }
     return std::move(out_);
   }
 
@@ -193,14 +204,16 @@ class SourceReader {
 
   // The hosts and the port of one Service; no hosts: it has no address yet.
   std::pair<std::vector<std::string>, uint16_t> addresses_of(const ListenerSpec& listener,
-                                                             std::optional<InstanceId> place) {
+                                                             std::optional<InstanceId> place, PortRole role) {
     const kube::Object service =
         find_named(objects_.services, listener_service_name(cluster_.key.name, listener.name, place));
     if (!service || string_at(*service, {"spec", "type"}) != listener.type) return {};
     const bool balanced = listener.type == "LoadBalancer";
     uint16_t port = 0;
-    for (const json& each : member_at(*service, {"spec", "ports"}))
-      port = each.value(balanced ? "port" : "nodePort", uint16_t{0});
+    for (const json& each : member_at(*service, {"spec", "ports"})) {
+      if (place || string_at(each, {"name"}) == port_name(role))
+        port = each.value(balanced ? "port" : "nodePort", uint16_t{0});
+    }
     std::vector<std::string> hosts;
     if (balanced) {
       for (const json& ingress : member_at(*service, {"status", "loadBalancer", "ingress"})) {
@@ -217,7 +230,7 @@ class SourceReader {
     return {hosts, port};
   }
 
-  ListenerSource read_listener(const ListenerSpec& listener) {
+  ListenerSource read_listener(const ListenerSpec& listener, PortRole role) {
     ListenerSource out;
     std::vector<std::optional<InstanceId>> places = {std::nullopt};
     if (listener.to_nodes) {
@@ -225,13 +238,13 @@ class SourceReader {
       for (const auto& [place, host_name] : out_.host_names) places.emplace_back(place);
     }
     for (const std::optional<InstanceId> place : places) {
-      const auto [hosts, port] = addresses_of(listener, place);
+      const auto [hosts, port] = addresses_of(listener, place, role);
       if (!listener.host.empty()) out.names.push_back(for_place(listener.host, cluster_, place));
       out.names.insert(out.names.end(), hosts.begin(), hosts.end());
       const std::string node = place ? out_.host_names.at(*place) : config::kAllNodes;
       if (hosts.empty()) {
         out.nodes_to_come.insert(node);
-        note_pending(listener, place);
+        if (role == PortRole::kPrimary) note_pending(listener, place);
         continue;
       }
       if (!out.first) out.first = {hosts.front(), port};

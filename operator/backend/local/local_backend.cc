@@ -301,7 +301,7 @@ Status LocalBackend::start(const PlaceFacts& facts, const LocalSpec& local) {
     if (auto done = state_.write_place(facts.id, addresses->place); !done) return done;
     report_busy_ports(facts.id, *addresses);
   }
-  desired.arguments = node_arguments(state_.node_config_path(facts.id), addresses->place);
+  desired.arguments = node_arguments(state_.node_config_path(facts.id), addresses->place, local);
   // Unchanged, this wakes a supervisor for nothing, which is cheaper than another way to be wrong.
   if (auto done = state_.write_desired(facts.id, desired); !done) return done;
   if (facts.supervisor == Presence::kRunning) return {};

@@ -35,7 +35,7 @@ std::string node_config(const RedisClusterSpec& spec, const std::string& data_di
   return out;
 }
 
-std::vector<std::string> node_arguments(const std::string& config_path, const Place& place) {
+std::vector<std::string> node_arguments(const std::string& config_path, const Place& place, const LocalSpec& local) {
   std::vector<std::string> arguments = {config_path,
                                         "--bind",
                                         place.host,
@@ -49,6 +49,12 @@ std::vector<std::string> node_arguments(const std::string& config_path, const Pl
                                         place.host};
   if (place.metrics_port != 0)
     arguments.insert(arguments.end(), {"--metrics-port", std::to_string(place.metrics_port)});
+  const auto add_beside_router_port = [&](const char* flag, uint16_t first) {
+    if (first != 0)
+      arguments.insert(arguments.end(), {flag, std::to_string(first + place.router_port - place.first_router_port)});
+  };
+  add_beside_router_port("--router-reader-port", local.first_reader_port);
+  add_beside_router_port("--router-sentinel-port", local.first_sentinel_port);
   return arguments;
 }
 

@@ -18,6 +18,6 @@ inline constexpr std::string_view kAdminSocket = "admin/admin.sock";
 std::string node_config(const RedisClusterSpec& spec, const std::string& data_directory, const std::string& password);
 
 // The command line: the configuration file, and the addresses of the place, which may change without a new revision.
-std::vector<std::string> node_arguments(const std::string& config_path, const Place& place);
+std::vector<std::string> node_arguments(const std::string& config_path, const Place& place, const LocalSpec& local = {});
 
 }  // namespace guccho::ops::local

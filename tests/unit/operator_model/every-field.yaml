@@ -69,6 +69,7 @@ spec:
     address: old-redis:6379
     secretName: old-login
     tls: {caSecretName: old-ca, secretName: old-client, serverName: old.example.com}
+  ports: {reader: true, sentinel: true}
   networkPolicy:
     clientsFrom: [{podSelector: {matchLabels: {app: cart}}}]
     metricsFrom: [{ipBlock: {cidr: 10.0.0.0/8}}]
@@ -101,6 +102,8 @@ spec:
     firstPort: 7100
     firstRouterPort: 7200
     firstMetricsPort: 7300
+    firstReaderPort: 7500
+    firstSentinelPort: 7600
 status:
   phase: Degraded
   observedGeneration: 6

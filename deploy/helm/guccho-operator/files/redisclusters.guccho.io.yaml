@@ -149,6 +149,8 @@ spec:
                       message: >-
                         the operator chooses where nodes listen: leave out port, tls-port, cluster-port, router-port,
                         bind, bind-source-addr and unixsocket
+                    - rule: self.all(k, !k.matches('(?i)^router-(reader|sentinel)-port$'))
+                      message: spec.ports opens these ports, not router-reader-port or router-sentinel-port
                     - rule: self.all(k, !k.matches('(?i)^cluster-announce-(ip|hostname|port|tls-port|bus-port)$'))
                       message: >-
                         the operator chooses what nodes announce: leave out cluster-announce-ip,
@@ -327,6 +329,17 @@ spec:
                       enum: [Refuse, Allow]
                       default: Refuse
                       description: Allow serves clients without TLS too, while applications move.
+                ports:
+                  type: object
+                  description: Further ports for clients. A change restarts no pod. Locally, spec.local has them.
+                  properties:
+                    reader:
+                      type: boolean
+                      description: >-
+                        The cluster as one read-only replica, at port 6381, and at port 6380 of the Service NAME-ro.
+                    sentinel:
+                      type: boolean
+                      description: A sentinel at port 26379, for clients of Sentinel.
                 listeners:
                   type: array
                   maxItems: 8
@@ -775,6 +788,18 @@ spec:
                       minimum: 1
                       maximum: 65535
                       description: The metrics port of the first node. Without it, nodes have none.
+                    firstReaderPort:
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 65535
+                      description: The reader port of the first node. Without it, nodes have none.
+                    firstSentinelPort:
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 65535
+                      description: The Sentinel port of the first node. Without it, nodes have none.
             status:
               type: object
               # Deployment tools take a resource without a status for finished.

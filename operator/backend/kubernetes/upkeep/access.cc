@@ -9,14 +9,14 @@ namespace guccho::ops::kubernetes {
 namespace {
 
 // Returns the Service's name.
-std::string keep_listener_service(Upkeep& upkeep, const ListenerSpec& listener, std::optional<InstanceId> place,
-                                  uint16_t port) {
+std::string keep_listener_service(Upkeep& upkeep, const ListenerSpec& listener, std::optional<InstanceId> place) {
+  const auto& open = upkeep.memory.settings.record->live.listeners;
   const Trouble refused{"ListenerRefused", "ServiceRefused", ""};
   std::string name = listener_service_name(upkeep.cluster.key.name, listener.name, place);
   ExtraMetadata own;
   for (const auto& [key, value] : listener.annotations) own.annotations[key] = for_place(value, upkeep.cluster, place);
   if (const auto present = upkeep.find(kube::kServices, upkeep.objects.services, name)) {
-    upkeep.keep(kube::kServices, *present, listener_service(upkeep.cluster, listener, place, port), own, &refused);
+    upkeep.keep(kube::kServices, *present, listener_service(upkeep.cluster, listener, place, open), own, &refused);
   }
   return name;
 }
@@ -33,11 +33,11 @@ void keep_listeners(Upkeep& upkeep) {
     const auto open = record->live.listeners.find(listener.name);
     if (open == record->live.listeners.end() || open->second.router == listener.to_nodes) continue;
     if (!listener.to_nodes) {
-      wanted.insert(keep_listener_service(upkeep, listener, std::nullopt, open->second.port));
+      wanted.insert(keep_listener_service(upkeep, listener, std::nullopt));
       continue;
     }
     for (const InstanceId place : upkeep.objects.places(cluster.spec)) {
-      wanted.insert(keep_listener_service(upkeep, listener, place, open->second.port));
+      wanted.insert(keep_listener_service(upkeep, listener, place));
     }
   }
   for (const auto& [name, service] : upkeep.objects.services) {

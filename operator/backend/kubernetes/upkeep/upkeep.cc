@@ -256,6 +256,14 @@ void Upkeep::keep_services() {
   if (const auto present = find(kube::kServices, objects.services, cluster.key.name)) {
     keep(kube::kServices, *present, service(cluster), cluster.spec.service_metadata);
   }
+  const std::string reader = reader_service_name(cluster.key.name);
+  if (cluster.spec.ports.reader) {
+    if (const auto present = find(kube::kServices, objects.services, reader))
+      keep(kube::kServices, *present, reader_service(cluster));
+  } else if (const kube::Object left = find_named(objects.services, reader)) {
+    const bool is_listeners = !kube::label_of(*left, kListenerLabel).empty();
+    if (!is_listeners && ownership_of(*left, cluster) == Ownership::kOurs) remove(kube::kServices, *left);
+  }
 }
 
 void Upkeep::keep_budgets() {
