@@ -178,7 +178,7 @@ void Span::add_command(Slot slot, Words words, Awaited awaited) {
   ++group.pending.commands;
   group.pending.describe(job.uses.script_inspector, spec, words);
   if (has_effect(spec.flags)) group.written_bytes += group.pending.request.size() - before;
-  group.may_take_long |= !spec.plain && spec.scope != commands::Scope::kEachKey;
+  group.may_take_long |= !spec.plain && !spec.has(commands::kFast) && spec.scope != commands::Scope::kEachKey;
   group.publishes |= spec.has(commands::kPubsub) && has_effect(spec.flags);
   if (std::optional<std::string> predicted = copies_ ? copies_->run(spec, words, db(), version()) : std::nullopt) {
     group.replies.push_back({.predicted = has_effect(spec.flags) ? *predicted : ""});

@@ -104,7 +104,8 @@ struct Port : Check {
   }
   Admitted run(Connection& c, const Dispatch& d) const {
     if (c.port_role == PortRole::kSentinel && !commands::is_served_by_sentinel(d.spec))
-      return refused(c, &d.spec, commands::arity_error(nullptr, d.args));
+      return refused(c, &d.spec,
+                     "ERR unknown command '" + std::string(d.spec.full_name) + "', since this port is a sentinel");
     const bool is_refused = c.port_role == PortRole::kReader && (d.flags & commands::kWrite) != 0;
     return is_refused ? refused(c, &d.spec, kReadonlyError) : Admitted::kPassed;
   }
