@@ -296,6 +296,9 @@ spec:
                     tls-port, cluster-port, router-port, bind, bind-source-addr and
                     unixsocket'
                   rule: self.all(k, !k.matches('(?i)^(port|tls-port|cluster-port|router-port|bind|bind-source-addr|unixsocket)$'))
+                - message: spec.ports opens these ports, not router-reader-port or
+                    router-sentinel-port
+                  rule: self.all(k, !k.matches('(?i)^router-(reader|sentinel)-port$'))
                 - message: 'the operator chooses what nodes announce: leave out cluster-announce-ip,
                     cluster-announce-hostname, cluster-announce-port, cluster-announce-tls-port
                     and cluster-announce-bus-port'
@@ -589,8 +592,22 @@ spec:
                     maximum: 55535
                     minimum: 1
                     type: integer
+                  firstReaderPort:
+                    description: The reader port of the first node. Without it, nodes
+                      have none.
+                    format: int32
+                    maximum: 65535
+                    minimum: 1
+                    type: integer
                   firstRouterPort:
                     description: The router port of the first node.
+                    format: int32
+                    maximum: 65535
+                    minimum: 1
+                    type: integer
+                  firstSentinelPort:
+                    description: The Sentinel port of the first node. Without it,
+                      nodes have none.
                     format: int32
                     maximum: 65535
                     minimum: 1
@@ -781,6 +798,18 @@ spec:
                       type: string
                     maxItems: 100
                     type: array
+                type: object
+              ports:
+                description: Further ports for clients. A change restarts no pod.
+                  Locally, spec.local has them.
+                properties:
+                  reader:
+                    description: The cluster as one read-only replica, at port 6381,
+                      and at port 6380 of the Service NAME-ro.
+                    type: boolean
+                  sentinel:
+                    description: A sentinel at port 26379, for clients of Sentinel.
+                    type: boolean
                 type: object
               primaries:
                 description: How many primaries share the 16384 slots. kubectl scale
@@ -1208,6 +1237,12 @@ spec:
                     description: Until then a replaced password works.
                     format: date-time
                     type: string
+                  setByClients:
+                    description: Up to 100 directives and users that clients have
+                      set through the router port. New pods get them too.
+                    items:
+                      type: string
+                    type: array
                 type: object
               losses:
                 description: The shards that went on with less data than they had

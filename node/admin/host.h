@@ -62,6 +62,7 @@ struct StatusFacts {
   uint64_t foreign_keys = 0;         // of a primary: in slots that another node owns
   std::string_view persistence;      // "none", "snapshot" or "log"
   std::string hash_seed_digest;
+  std::vector<std::string> set_by_clients;
   UnixMillis clock{};
   ReplOffset offset{};
   ReplicationLink link = ReplicationLink::kNone;

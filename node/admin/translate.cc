@@ -212,6 +212,7 @@ void to_proto(const StatusFacts& facts, uint64_t fencing_term, v1::NodeStatus* o
   out->set_zone(facts.view->self().zone);
   out->set_persistence(std::string(facts.persistence));
   out->set_hash_seed_digest(facts.hash_seed_digest);
+  for (const std::string& name : facts.set_by_clients) out->add_set_by_clients(name);
   out->set_clock_ms(facts.clock.time_since_epoch().count());
   for (const char* name : kCapabilities) out->add_capabilities(name);
   out->set_replication_offset(facts.offset.value);

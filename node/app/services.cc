@@ -43,6 +43,7 @@ void add_data(runtime::Node& node, admin::StatusFacts& facts) {
       policy == Policy::kAllkeysLru || policy == Policy::kAllkeysLfu || policy == Policy::kAllkeysRandom;
   facts.persistence = config->appendonly ? "log" : config->save.empty() ? "none" : "snapshot";
   facts.hash_seed_digest = seed_digest(config->hash_seed);
+  facts.set_by_clients = node.state().shared_settings.names_to_show(*config, *node.state().users.current());
   facts.clock = wall_now();
   uint64_t own_keys = 0;
   for (uint16_t slot = 0; slot < kSlotCount; ++slot) {

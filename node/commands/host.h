@@ -339,6 +339,9 @@ class ReplicationHost {
   virtual void reopen_slot(uint64_t client, Slot slot) = 0;
   virtual bool uses_lock(uint64_t lock) = 0;
   virtual std::vector<uint64_t> used_locks() = 0;
+  // The words of runtime/state/shared_settings.h.
+  virtual std::vector<std::string> shared_settings() = 0;
+  virtual void note_shared_settings(std::span<const std::string_view> words) = 0;
   // CLUSTER TRANSACTIONS. False: no such transaction has been in doubt for long.
   virtual void list_doubtful_transactions(Context& context) = 0;
   virtual bool decide_transaction(uint64_t id, bool commits) = 0;

@@ -26,14 +26,14 @@ guccho_library(guccho_runtime
           lock_commands.cc set_aside_commands.cc shutdown.cc single_job.cc site.cc users.cc
           control/cluster_config.cc control/control.cc control/control_link.cc control/control_wait.cc
           control/control_publish.cc control/state_writer.cc state/bus_outbox.cc state/cursors.cc
-          state/shard_query.cc
+          state/shard_query.cc state/shared_settings.cc
           router/links/inquiries.cc router/links/message.cc router/links/route.cc router/links/router_reply.cc
           router/links/outages.cc router/links/router_upstream.cc router/links/upstreams.cc
           router/forwarding/client.cc router/forwarding/job.cc router/forwarding/lanes.cc router/forwarding/replica_reads.cc
           router/fanout/info_totals.cc router/fanout/on_channels.cc router/fanout/on_clients.cc router/fanout/on_info.cc
           router/fanout/on_logs.cc router/fanout/on_nodes.cc router/fanout/on_scan.cc router/fanout/on_scripts.cc
           router/fanout/on_settings.cc router/fanout/on_shards.cc router/fanout/procedures.cc router/fanout/script_copier.cc
-          router/fanout/on_hot_keys.cc router/fanout/port_directory.cc
+          router/fanout/on_hot_keys.cc router/fanout/port_directory.cc router/fanout/settings_copier.cc
           router/commit/copies.cc router/commit/fiber.cc router/commit/lock_recovery.cc router/commit/scratch.cc
           router/commit/script_fiber.cc router/commit/script_fibers.cc router/commit/span.cc router/commit/span_commit.cc
           router/commit/span_extend.cc router/commit/span_groups.cc router/commit/span_locks.cc router/commit/span_unlocked.cc

@@ -1,4 +1,4 @@
-// The questions of routers and administrators about locks.
+// The questions of routers and administrators about locks, and about the settings that routers share.
 #include <array>
 #include <utility>
 
@@ -19,6 +19,14 @@ bool ReplicaCommands::uses_lock(uint64_t lock) {
 
 std::vector<uint64_t> ReplicaCommands::used_locks() {
   return state_.locks.all_used();
+}
+
+std::vector<std::string> ReplicaCommands::shared_settings() {
+  return words_of(state_.shared_settings.in_effect(*state_.config(), *state_.users.current()));
+}
+
+void ReplicaCommands::note_shared_settings(std::span<const std::string_view> words) {
+  for (const SharedSetting& setting : settings_in(words)) state_.shared_settings.merge(setting);
 }
 
 void ReplicaCommands::list_doubtful_transactions(commands::Context& context) {

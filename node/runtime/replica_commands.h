@@ -29,6 +29,8 @@ class ReplicaCommands final : public commands::ReplicationHost {
   void reopen_slot(uint64_t client, Slot slot) override;
   bool uses_lock(uint64_t lock) override;
   std::vector<uint64_t> used_locks() override;
+  std::vector<std::string> shared_settings() override;
+  void note_shared_settings(std::span<const std::string_view> words) override;
   void list_doubtful_transactions(commands::Context& context) override;
   bool decide_transaction(uint64_t id, bool commits) override;
   bool may_have_taken(uint32_t receipt, Millis within) const override;

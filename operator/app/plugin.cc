@@ -68,6 +68,7 @@ Kubectl::Words cli_in(const std::string& pod, const Kubectl::Words& flags, const
 void say_access(const LiveStatus& live) {
   say(fmt::format("  TLS between nodes: {}; for clients: {}{}", to_string(live.node_tls), live.client_tls,
                   live.certificate_end ? ", certificate until " + time_text(*live.certificate_end) : ""));
+  if (!live.set_by_clients.empty()) say(fmt::format("  set by clients: {}", fmt::join(live.set_by_clients, ", ")));
   for (const auto& [name, address] : live.listeners) say(fmt::format("  listener {}: {}", name, address));
   if (live.old_password_end) say("  the old password works until " + time_text(*live.old_password_end));
   if (!live.need_restart.empty()) say(fmt::format("  waiting for a restart: {}", fmt::join(live.need_restart, ", ")));

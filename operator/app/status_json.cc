@@ -72,6 +72,7 @@ std::string status_json(const RedisCluster& cluster, const std::vector<Row>& row
                       {"moves", moves_json(cluster.status.moves)},
                       {"conditions", std::move(conditions)},
                       {"nodes", std::move(nodes)}};
+  out["setByClients"] = cluster.status.live.value_or(LiveStatus()).set_by_clients;
   write_transfers(cluster.status.transfers, out);
   // Messages may quote any bytes.
   return out.dump(2, ' ', /*ensure_ascii=*/true, ordered_json::error_handler_t::replace);

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include "node/base/encoding.h"
 #include "operator/model/conditions.h"
@@ -19,6 +20,18 @@ namespace {
 constexpr Millis kJudgementKept = std::chrono::minutes(1);
 // Hundreds of new users must not delay a failover. The next round asks about the rest.
 constexpr int kQuestionsOfRound = 20;
+
+std::vector<std::string> settings_of_clients(const Observed& observed) {
+  constexpr size_t kMaxNames = 100;
+  constexpr size_t kMaxNameBytes = 100;
+  std::set<std::string> names;
+  for (const auto& [place, node] : observed.nodes) {
+    for (const std::string& name : node.set_by_clients) names.insert(printable(name.substr(0, kMaxNameBytes)));
+  }
+  std::vector<std::string> first(names.begin(), names.end());
+  first.resize(std::min(first.size(), kMaxNames));
+  return first;
+}
 
 bool may_run(const Instance& instance) {
   return !std::holds_alternative<Gone>(instance.life) && !std::holds_alternative<Pending>(instance.life);
@@ -235,6 +248,7 @@ void SettingsKeeper::continue_record(const Round& round, const Situation& situat
   if (situation.agreed && situation.all_live) progress.status = live_status(*stored_, situation);
   if (!has_live_settings(round.cluster) && !first_live_node(observed)) progress.status.reset();
   if (progress.status) progress.status->need_restart = directives_that_wait(advanced->record, round.cluster.spec);
+  if (progress.status) progress.status->set_by_clients = settings_of_clients(observed);
   progress.shards_without_address = shards_without_address(*stored_, situation.sources);
 
   if (advanced->record != *stored_) next_ = std::move(advanced->record);

@@ -73,6 +73,7 @@ struct LiveStatus {
   std::optional<UnixMillis> certificate_end;
   std::optional<UnixMillis> old_password_end;
   std::vector<std::string> need_restart;         // changed directives that wait for the rollout
+  std::vector<std::string> set_by_clients;       // directives and users, through a router port
   std::map<std::string, std::string> listeners;  // "host:port" by name
   friend bool operator==(const LiveStatus&, const LiveStatus&) = default;
 };

@@ -127,6 +127,7 @@ LiveStatus live_status_of(const nlohmann::json& in) {
           .certificate_end = time_if_any(in, "certificateEnd"),
           .old_password_end = time_if_any(in, "oldPasswordEnd"),
           .need_restart = in.value("needRestart", Texts()),
+          .set_by_clients = in.value("setByClients", Texts()),
           .listeners = in.value("listeners", TextMap())};
 }
 
@@ -137,6 +138,7 @@ Ordered live_status_json(const LiveStatus& status) {
   if (status.certificate_end) out["certificateEnd"] = time_text(*status.certificate_end);
   if (status.old_password_end) out["oldPasswordEnd"] = time_text(*status.old_password_end);
   put_unless_empty(out, "needRestart", status.need_restart);
+  put_unless_empty(out, "setByClients", status.set_by_clients);
   put_unless_empty(out, "listeners", status.listeners);
   return out;
 }

@@ -122,6 +122,7 @@ struct NodeStatus {
   bool chooses_voters = false;  // it knows cluster-announce-machine and cluster-voters
   bool probes_reads = false;    // it knows linearizable-reads
   std::string hash_seed_digest;  // empty: it has no hash-seed
+  std::vector<std::string> set_by_clients;
   std::optional<Millis> clock_skew;  // from the operator's clock; none: the node is older than 0.4.0
   std::string shard_waits;      // why its shard does not answer; empty: it knows of no reason
   std::string intake;  // the state of a restore or an import; empty: none

@@ -17,6 +17,7 @@
 //   RECEIPT number     names the connection's next blocking command
 //   TAKEN number ms    whether that command, sent so long ago, may have taken an element
 //   SCRIPTS            the SHA-1 of each script
+//   SETTINGS [name stamp value]...   notes that these were set for the whole cluster; without any, answers all such
 //   SIZE               how many slots this node owns, and how many keys of the selected database it answers for
 #include "node/cluster/view.h"
 #include "node/commands/cluster/handlers.h"
@@ -78,6 +79,14 @@ void reply_size(Context& c) {
   c.reply.integer(static_cast<int64_t>(keys));
 }
 
+// Other nodes will run them as commands, so the caller needs all rights.
+void exchange_settings(Context& c) {
+  if (!c.session->user->unrestricted()) return c.reply.error("NOPERM only for routers whose user has all rights");
+  if (c.argc() == 3) return reply_names(c, c.host.replicas.shared_settings());
+  c.host.replicas.note_shared_settings(c.args.subspan(3));
+  c.reply.ok();
+}
+
 uint64_t client_named(const Context& c) {
   return static_cast<uint64_t>(parse_integer(c.arg(3)).value_or(0));
 }
@@ -126,6 +135,8 @@ void handlers::cluster_router(Context& c) {
     (is("peek", 0) ? c.session->peeks : c.session->wants_ages) = true;
     return c.reply.ok();
   }
+  if (c.session->of_router && c.argc() % 3 == 0 && equals_ignore_case("settings", c.arg(2)))
+    return exchange_settings(c);
   if (c.session->of_router && c.argc() > 3) {
     if (equals_ignore_case("for", c.arg(2))) return name_client(c);
     if (equals_ignore_case("invalidate", c.arg(2))) return pass_invalidation(c);

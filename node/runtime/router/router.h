@@ -14,6 +14,7 @@
 #include "node/runtime/router/fanout/port_directory.h"
 #include "node/runtime/router/fanout/procedures.h"
 #include "node/runtime/router/fanout/script_copier.h"
+#include "node/runtime/router/fanout/settings_copier.h"
 #include "node/runtime/router/forwarding/lanes.h"
 #include "node/runtime/router/pubsub/procedures.h"
 #include "node/runtime/router/pubsub/remote_redirects.h"
@@ -86,6 +87,7 @@ class Router final : public Forwarder {
   Lanes lanes_;
   // fanout/
   ScriptCopier script_copier_{upstreams_, jobs_};
+  SettingsCopier settings_copier_{jobs_};
   PortDirectory ports_{worker_, worker_.connections(), jobs_};
   procedures::CountedReceivers receivers_;
   // commit/ and transactions/

@@ -27,6 +27,7 @@
 #include "node/runtime/state/pauses.h"
 #include "node/runtime/state/routes.h"
 #include "node/runtime/state/shared_locks.h"
+#include "node/runtime/state/shared_settings.h"
 #include "node/runtime/state/shutdown_state.h"
 #include "node/runtime/state/slot_hold.h"
 #include "node/runtime/state/user_registry.h"
@@ -107,6 +108,7 @@ class NodeState {
   ShutdownState shutdown;
   Routes routes;
   UserRegistry users;
+  SharedSettings shared_settings;
   ClientCount clients;
   LatencyLog latency;
   commands::CommandLogs command_logs;

@@ -193,6 +193,7 @@ Result<NodeStatus> from_proto(const wire::NodeStatus& message, PeerGroups& known
         {reason.name(), reason.message(), reason.is_advancing(), reason.age_ms() >= kLastingMillis});
   }
   out.hash_seed_digest = message.hash_seed_digest();
+  out.set_by_clients.assign(message.set_by_clients().begin(), message.set_by_clients().end());
   out.offset = ReplOffset(message.replication_offset());
   out.history = timelines::parse_history(message.timeline_history());
   out.has_foreign_copy = message.has_foreign_copy();

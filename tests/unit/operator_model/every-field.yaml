@@ -157,6 +157,7 @@ status:
     certificateEnd: 2024-08-01T10:00:00.000Z
     oldPasswordEnd: 2024-05-01T11:00:00.000Z
     needRestart: [io-threads]
+    setByClients: [notify-keyspace-events, user cart]
     listeners: {office: '203.0.113.7:6380'}
   rebalanced: '1'
   restarted: sunday

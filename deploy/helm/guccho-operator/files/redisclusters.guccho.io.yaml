@@ -843,6 +843,10 @@ spec:
                       type: array
                       items: {type: string}
                       description: The changed directives that wait for the nodes' restart.
+                    setByClients:
+                      type: array
+                      items: {type: string}
+                      description: Up to 100 directives and users that clients have set through the router port. New pods get them too.
                     listeners:
                       type: object
                       additionalProperties: {type: string}

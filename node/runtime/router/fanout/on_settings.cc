@@ -9,6 +9,7 @@
 #include "node/config/edit.h"
 #include "node/net/peer_login.h"
 #include "node/runtime/router/fanout/procedures.h"
+#include "node/runtime/router/fanout/settings_copier.h"
 
 namespace guccho::runtime::procedures {
 
@@ -90,17 +91,58 @@ std::string lockout(const Job& job, const config::Config& config, const acl::Use
       after.user);
 }
 
+Result<config::Config> config_after(const config::Config& config, std::span<const std::string_view> args) {
+  std::vector<std::pair<std::string_view, std::string_view>> pairs;
+  for (size_t i = 2; i + 1 < args.size(); i += 2) pairs.emplace_back(args[i], args[i + 1]);
+  return config::set(config, pairs, false);
+}
+
+Result<acl::Users> users_after(WorkerState& worker, const commands::CommandSpec& spec,
+                               std::span<const std::string_view> args) {
+  acl::Users users = *worker.node().users.current();
+  if (spec.fanout == commands::Fanout::kDeleteUsers) {
+    for (const std::string_view name : args.subspan(2)) users.remove(name);
+  } else if (Status s = users.set(commands::acl_rules(worker.config()), args[2], args.subspan(3)); !s) {
+    return fail("ERR " + s.error().text);
+  }
+  return users;
+}
+
+std::vector<SharedSetting> directives_to_share(const config::Config& after, std::span<const std::string_view> args) {
+  std::vector<SharedSetting> shared;
+  for (size_t i = 2; i + 1 < args.size(); i += 2) {
+    const config::Directive& directive = *config::find_directive(args[i]);
+    if (is_copied_to_new_nodes(directive))
+      shared.push_back({.name = std::string(directive.name), .value = directive.print(directive, after)});
+  }
+  return shared;
+}
+
+std::vector<SharedSetting> users_to_share(const acl::Users& after, const commands::CommandSpec& spec,
+                                          std::span<const std::string_view> args) {
+  std::vector<SharedSetting> shared;
+  for (const std::string_view name : spec.fanout == commands::Fanout::kSetUser ? args.subspan(2, 1) : args.subspan(2)) {
+    const acl::UserRef user = after.find(name);
+    shared.push_back(
+        {.name = std::string(SharedSetting::kUserPrefix).append(name), .value = user ? user->describe() : ""});
+  }
+  return shared;
+}
+
 }  // namespace
 
 bool sets_shared_directive(std::span<const std::string_view> args) {
   return args.size() % 2 == 0 && shared_part(args, false).size() > 2;
 }
 
+// A node that lacks the nodes' login cannot ask for it, and other secrets should not pass through further commands.
+bool is_copied_to_new_nodes(const config::Directive& directive) {
+  return !is_about_one_node(directive) && !directive.has(config::kSensitive) && directive.name != "masteruser";
+}
+
 Steps config_set(Job& job) {
   let_masterauth_follow(job);
-  std::vector<std::pair<std::string_view, std::string_view>> pairs;
-  for (size_t i = 2; i < job.args.size(); i += 2) pairs.emplace_back(job.args[i], job.args[i + 1]);
-  const Result<config::Config> changed = config::set(job.worker.config(), pairs, false);
+  const Result<config::Config> changed = config_after(job.worker.config(), job.args);
   if (!changed) co_return job.fail(changed.error().text);
   acl::Users users = *job.worker.node().users.current();
   if (changed->requirepass != job.worker.config().requirepass) {
@@ -115,20 +157,34 @@ Steps config_set(Job& job) {
   }
   std::erase_if(calls, [](const Call& call) { return call.message.request.empty(); });
   co_await others_then_here(job, calls, std::nullopt);
+  job.outlives_client = true;
+  co_await share_settings(job, calls, directives_to_share(*changed, job.args));
   // A failed node that comes back with its old password cannot log in.
   answer_order(job, calls, value_for(job.args, "requirepass") || value_for(job.args, "masterauth"));
 }
 
 Steps change_users(Job& job) {
-  const std::span<const std::string_view> args = job.args;
-  acl::Users users = *job.worker.node().users.current();
-  if (job.spec->fanout == commands::Fanout::kDeleteUsers) {
-    for (const std::string_view name : args.subspan(2)) users.remove(name);
-  } else if (Status s = users.set(commands::acl_rules(job.worker.config()), args[2], args.subspan(3)); !s) {
-    co_return job.fail("ERR " + s.error().text);
+  const Result<acl::Users> users = users_after(job.worker, *job.spec, job.args);
+  if (!users) co_return job.fail(users.error().text);
+  if (const std::string error = lockout(job, job.worker.config(), *users); !error.empty()) co_return job.fail(error);
+  std::vector<Call> calls = for_other_nodes(job, job.request);
+  co_await others_then_here(job, calls, std::nullopt);
+  job.outlives_client = true;
+  co_await share_settings(job, calls, users_to_share(*users, *job.spec, job.args));
+  // A failed node may come back with the users that it had.
+  answer_order(job, calls, true);
+}
+
+void note_settings_of_lone_node(WorkerState& worker, const commands::CommandSpec& spec,
+                                std::span<const std::string_view> args) {
+  using commands::Fanout;
+  std::vector<SharedSetting> shared;
+  if (spec.fanout == Fanout::kSetConfig) {
+    if (const auto config = config_after(worker.config(), args)) shared = directives_to_share(*config, args);
+  } else if (spec.fanout == Fanout::kSetUser || spec.fanout == Fanout::kDeleteUsers) {
+    if (const auto users = users_after(worker, spec, args)) shared = users_to_share(*users, spec, args);
   }
-  if (const std::string error = lockout(job, job.worker.config(), users); !error.empty()) co_return job.fail(error);
-  co_await order(job);
+  if (!shared.empty()) worker.node().shared_settings.add_newest(shared, worker.now());
 }
 
 }  // namespace guccho::runtime::procedures
