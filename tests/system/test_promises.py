@@ -9,11 +9,11 @@ from integration.lib.archive import Archive
 from integration.lib.cluster import outrun_backlog
 from integration.lib.local import LocalCluster
 from integration.lib.members import wait_members
-from integration.lib.resp import Connection
+from integration.lib.resp import Connection, encode
 from integration.lib.router import key_in
 from integration.lib.server import GUCCHO, Kind
 from integration.lib.transfer import Program, uri
-from integration.lib.wait import until
+from integration.lib.wait import hold, until
 from integration.test_copies import cut_off
 from system.promises.ordeal import Ordeal, info_at, is_complete
 from system.promises.table import Allowed
@@ -68,6 +68,9 @@ class Failures(Ordeal):
             for low, high in ((0, 5000), (6000, 10000)):
                 bystander.call("INCR", key_in(low, high, "bystander"))
 
+    def keep_others_served(self, cluster):
+        hold(lambda: self.expect_others_served(cluster) is None, 3, "the healthy shards answer")
+
     def test_a_shard_that_is_down(self):
         cluster, table = self.cluster_with_table(3, 0, appendonly="yes", cluster_require_full_coverage="no", router_max_wait=500)
         cluster.servers[2].terminate()
@@ -78,6 +81,18 @@ class Failures(Ordeal):
         cluster.wait_healthy()
         table.take_turns(Allowed("CLUSTERDOWN"), turns=1)  # a blocked client has yet to read its refusal
         self.assertTrue(all(client.refusals for client in table.clients if client.workload.done))
+        self.expect_kept_by(table, cluster)
+
+    def test_a_shard_that_is_frozen_or_busy(self):
+        cluster, table = self.cluster_with_table(3, 0, cluster_node_timeout=20000, router_max_wait=20000)
+        sick = cluster.servers[2]
+        with table.running(), sick.connect() as runner:
+            sick.freeze()
+            self.keep_others_served(cluster)
+            sick.thaw()
+            runner.send(encode("DEBUG", "SLEEP", 3))
+            self.keep_others_served(cluster)
+            runner.read()
         self.expect_kept_by(table, cluster)
 
     def test_a_shard_that_refuses_writes(self):

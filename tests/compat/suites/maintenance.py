@@ -39,13 +39,13 @@ def prepare(only=None):
 
 
 def lines_of(program):
-    return collections.Counter(re.findall("^(exception|subscriber|heard)", program.output(), re.MULTILINE))
+    return collections.Counter(re.findall(r"^(exception|subscriber|heard|read)\b", program.output(), re.MULTILINE))
 
 
-def expect_to_hear(running):
-    for program, before in [(program, lines_of(program)["heard"]) for program in running]:
+def expect_to_hear(running, line="heard"):
+    for program, before in [(program, lines_of(program)[line]) for program in running]:
         try:
-            until(lambda program=program, before=before: lines_of(program)["heard"] > before, 60, "its subscriber hears")
+            until(lambda program=program, before=before: lines_of(program)[line] > before, 60, f"it prints {line}")
         except AssertionError as deaf:
             program.problem = str(deaf)
 

@@ -1,8 +1,12 @@
 // Lettuce and Jedis behind a balancer; ../../suites/maintenance.py describes the program.
+import io.lettuce.core.ReadFrom;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.codec.StringCodec;
+import io.lettuce.core.masterreplica.MasterReplica;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import java.util.HashSet;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import redis.clients.jedis.ConnectionPoolConfig;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
@@ -21,13 +25,17 @@ public class Client {
 
   static io.lettuce.core.RedisClient lettuce() {
     if (SENTINELS == null) return io.lettuce.core.RedisClient.create("redis://127.0.0.1:" + PORT);
+    return io.lettuce.core.RedisClient.create(sentinelUri());
+  }
+
+  static RedisURI sentinelUri() {
     var uri = RedisURI.builder().withSentinelMasterId("mymaster").withPassword(PASSWORD.toCharArray());
     for (var port : SENTINELS.split(" ")) {
       var sentinel = RedisURI.Builder.redis("127.0.0.1", Integer.parseInt(port));
       if (SENTINEL_PASSWORD != null) sentinel.withPassword(SENTINEL_PASSWORD.toCharArray());
       uri.withSentinel(sentinel.build());
     }
-    return io.lettuce.core.RedisClient.create(uri.build());
+    return uri.build();
   }
 
   static UnifiedJedis jedis() {
@@ -64,12 +72,37 @@ public class Client {
     }).start();
   }
 
+  // Jedis has no reads from replicas.
+  static Supplier<String> reader() {
+    if (name.equals("jedis")) {
+      var client = jedis();
+      return () -> client.get("busy");
+    }
+    var connection = MasterReplica.connect(io.lettuce.core.RedisClient.create(), StringCodec.UTF8, sentinelUri());
+    connection.setReadFrom(ReadFrom.REPLICA);
+    return () -> connection.sync().get("busy");
+  }
+
+  static void read(Supplier<String> reader) {
+    new Thread(() -> {
+      while (true) {
+        try {
+          Thread.sleep(500);
+          if (reader.get() != null) System.out.println("read");
+        } catch (Exception error) {
+          System.out.println("reader " + error);
+        }
+      }
+    }).start();
+  }
+
   static void hear(String message) {
     if (message.equals("slow")) System.out.println("heard");
   }
 
   public static void main(String[] arguments) {
     name = arguments[0];
+    if (System.getenv("READS_REPLICAS") != null) read(reader());
     var shared = connect();
     count(shared, "busy", 5);
     count(shared, "beside", 50);

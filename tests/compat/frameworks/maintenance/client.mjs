@@ -6,10 +6,10 @@ import { createClient } from "redis";
 const name = process.argv[2];
 const port = Number(process.env.REDIS_PORT);
 
-async function connect() {
+async function connect(role = "master") {
   const { SENTINEL_PORTS: ports, REDIS_PASSWORD: password, SENTINEL_PASSWORD: sentinelPassword } = process.env;
   const sentinels = ports?.split(" ").map((each) => ({ host: "127.0.0.1", port: Number(each) }));
-  if (sentinels) return new Redis({ sentinels, name: "mymaster", password, sentinelPassword }).on("error", () => {});
+  if (sentinels) return new Redis({ sentinels, name: "mymaster", role, password, sentinelPassword }).on("error", () => {});
   if (name === "ioredis") return new Redis(port, "127.0.0.1");
   // Without a listener for "error", a closed connection ends the process.
   return createClient({ url: `redis://127.0.0.1:${port}`, maintEndpointType: "none" }).on("error", () => {}).connect();
@@ -27,6 +27,17 @@ async function count(client, key, pause) {
   }
 }
 
+async function read(replica) {
+  for (;; await sleep(500)) {
+    try {
+      if (await replica.get("busy") && (await replica.role())[0] === "slave") console.log("read");
+    } catch (error) {
+      console.log("reader", String(error));
+    }
+  }
+}
+
+if (process.env.READS_REPLICAS) read(await connect("slave"));
 const hear = (message) => message === "slow" && console.log("heard");
 const subscriber = await connect();
 if (name === "ioredis") {

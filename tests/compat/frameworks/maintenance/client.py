@@ -11,10 +11,11 @@ import redis
 NAME, PORT = sys.argv[1], int(os.environ["REDIS_PORT"])
 
 
-def connect():
+def connect(role="master"):
     if ports := os.environ.get("SENTINEL_PORTS"):
-        return redis.Sentinel([("127.0.0.1", int(port)) for port in ports.split()], password=os.environ["REDIS_PASSWORD"],
-                              sentinel_kwargs={"password": os.environ.get("SENTINEL_PASSWORD")}).master_for("mymaster")
+        sentinel = redis.Sentinel([("127.0.0.1", int(port)) for port in ports.split()], password=os.environ["REDIS_PASSWORD"],
+                                  sentinel_kwargs={"password": os.environ.get("SENTINEL_PASSWORD")})
+        return sentinel.master_for("mymaster") if role == "master" else sentinel.slave_for("mymaster")
     if NAME == "redis-py-from_url":
         return redis.from_url(f"redis://127.0.0.1:{PORT}")
     return redis.Redis(host="127.0.0.1", port=PORT)
@@ -30,6 +31,18 @@ def count(client, key, pause):
         time.sleep(pause)
 
 
+def read(replica):
+    while True:
+        try:
+            if replica.get("busy") and replica.role()[0] in (b"slave", "slave"):
+                print("read\n", end="", flush=True)
+        except redis.RedisError as error:
+            print(f"reader {error!r}\n", end="", flush=True)
+        time.sleep(0.5)
+
+
+if "READS_REPLICAS" in os.environ:
+    threading.Thread(target=read, args=(connect("slave"),), daemon=True).start()
 shared = connect()
 for arguments in ((shared, "busy", 0.005), (shared, "beside", 0.05), (connect(), "slow", 1.3), (connect(), "rare", 4.1)):
     threading.Thread(target=count, args=arguments, daemon=True).start()

@@ -12,12 +12,16 @@ import (
 )
 
 func connect() *redis.Client {
+	return connectTo(false)
+}
+
+func connectTo(replica bool) *redis.Client {
 	var sentinels []string
 	for _, port := range strings.Fields(os.Getenv("SENTINEL_PORTS")) {
 		sentinels = append(sentinels, "127.0.0.1:"+port)
 	}
 	if sentinels != nil {
-		return redis.NewFailoverClient(&redis.FailoverOptions{MasterName: "mymaster", SentinelAddrs: sentinels,
+		return redis.NewFailoverClient(&redis.FailoverOptions{MasterName: "mymaster", SentinelAddrs: sentinels, ReplicaOnly: replica,
 			Password: os.Getenv("REDIS_PASSWORD"), SentinelPassword: os.Getenv("SENTINEL_PASSWORD")})
 	}
 	return redis.NewClient(&redis.Options{Addr: "127.0.0.1:" + os.Getenv("REDIS_PORT")})
@@ -36,7 +40,20 @@ func count(client *redis.Client, key string, pause time.Duration) {
 	}
 }
 
+func read(replica *redis.Client) {
+	for ; ; time.Sleep(500 * time.Millisecond) {
+		if err := replica.Get(context.Background(), "busy").Err(); err != nil {
+			fmt.Println("reader", err)
+		} else if strings.Contains(replica.Info(context.Background(), "replication").Val(), "role:slave") {
+			fmt.Println("read")
+		}
+	}
+}
+
 func main() {
+	if os.Getenv("READS_REPLICAS") != "" {
+		go read(connectTo(true))
+	}
 	shared := connect()
 	go count(shared, "busy", 5)
 	go count(shared, "beside", 50)
