@@ -37,11 +37,12 @@ guccho_library(guccho_runtime
           router/commit/copies.cc router/commit/fiber.cc router/commit/lock_recovery.cc router/commit/scratch.cc
           router/commit/script_fiber.cc router/commit/script_fibers.cc router/commit/span.cc router/commit/span_commit.cc
           router/commit/span_extend.cc router/commit/span_groups.cc router/commit/span_locks.cc router/commit/span_unlocked.cc
-          router/commit/step_calls.cc
+          router/commit/span_batches.cc router/commit/step_calls.cc
           router/transactions/on_each_key.cc router/transactions/on_keys.cc router/transactions/on_spans.cc
           router/transactions/on_transactions.cc router/transactions/peeks.cc router/transactions/span_all_keys.cc
           router/transactions/span_combine.cc router/transactions/span_commands.cc router/transactions/span_gather.cc
           router/transactions/span_keys.cc router/transactions/span_script.cc router/transactions/span_values.cc
+          router/transactions/split.cc
           router/pubsub/procedures.cc router/pubsub/relay.cc router/pubsub/remote_redirects.cc
           router/pubsub/remote_tracking.cc
           router/search/cluster_catalog.cc router/search/on_indexes.cc router/search/on_queries.cc router/search/procedures.cc

@@ -9,7 +9,6 @@
 #include "node/commands/text.h"
 #include "node/runtime/router/forwarding/client.h"
 #include "node/runtime/router/search/procedures.h"
-#include "node/runtime/router/transactions/procedures.h"
 #include "node/runtime/worker/connection/rights.h"
 #include "node/runtime/worker/execution/trial.h"
 #include "node/runtime/worker/worker.h"
@@ -240,7 +239,12 @@ Forwarder::Way Router::take_plain(Connection& c, const CommandSpec& spec, std::s
 
 void Router::take(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
                   const Target& target) {
+  if (c.routed.gathers) return jobs_.of_client(c.id)->followers.push_back({&spec, encode(args), c.replies.reserve()});
   forward(c, c.replies.reserve(), spec, args, target, c.tracking && c.tracking->remembers());
+  // Until the end of this turn, the connection's next commands may join the job.
+  const Job* job = spec.scope == Scope::kEachKey && target.nowhere_whole ? jobs_.of_client(c.id) : nullptr;
+  c.routed.gathers = job != nullptr && procedures::may_lead(*job);
+  if (c.routed.gathers) c.hold(Hold::kNone);
 }
 
 void Router::forward(Connection& c, uint64_t sequence, const CommandSpec& spec, std::span<const std::string_view> args,

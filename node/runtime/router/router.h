@@ -20,6 +20,7 @@
 #include "node/runtime/router/pubsub/remote_redirects.h"
 #include "node/runtime/router/search/cluster_catalog.h"
 #include "node/runtime/router/transactions/coordinator.h"
+#include "node/runtime/router/transactions/procedures.h"
 #include "node/runtime/worker/connection/forwarder.h"
 #include "node/runtime/worker/worker.h"
 
@@ -32,6 +33,10 @@ class Router final : public Forwarder {
   // ---- Forwarder ----
   Way choose(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args, Target& target,
              bool queueing) override;
+  bool may_join(const Connection& c, const commands::CommandSpec& spec,
+                std::span<const std::string_view> args) const override {
+    return procedures::may_follow(*jobs_.of_client(c.id), spec, args);
+  }
   void take(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
             const Target& target) override;
   void take_exec(Connection& c, std::unique_ptr<ExecJob> job, const Target& target, bool watches_elsewhere) override;

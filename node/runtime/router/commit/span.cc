@@ -107,7 +107,7 @@ Steps Span::run(const Body& body) {
   constexpr uint32_t kMostAttempts = 16;
   for (uint32_t failures = 0;;) {
     co_await attempt(body);
-    if (state_ != State::kRepeat) co_return;
+    if (state_ != State::kRepeat || is_shortcut) co_return;
     // Conflicts end by themselves, since a later attempt locks all slots.
     if (cause_ != Cause::kConflict) ++failures;
     if (job.is_abandoned() || failures == kMostAttempts) {

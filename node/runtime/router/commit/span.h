@@ -55,6 +55,8 @@ class Span {
   bool drops_indexes = false;  // this attempt has flushed their database
   // The command can run without locks, so the span fails at once if it finds cannot_lock().
   bool has_fallback = false;
+  // Its commands can also run one by one. So it makes one attempt, and waits only briefly for a lock.
+  bool is_shortcut = false;
   // Set while a key is reserved for the job's client (peeks.h). The span calls it before it waits for a lock.
   std::function<void()> end_turn;
 
@@ -128,6 +130,7 @@ class Span {
 
   State state() const { return state_; }
   bool is_good() const { return state_ == State::kGood; }
+  bool is_uncertain() const { return !is_good() && cause_ == Cause::kUncertain; }
   bool has_effects() const;
   // The error for the client.
   const std::string& failure() const { return failure_; }
@@ -137,6 +140,7 @@ class Span {
   bool was_refused() const { return cause_ == Cause::kRefused && !written_; }
 
  private:
+  friend class SpanBatches;
   friend class SpanGroups;
   using Part = commands::Part;
 

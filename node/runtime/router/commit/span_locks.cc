@@ -156,7 +156,9 @@ Steps Span::ask_for_locks(std::span<Group> groups, const Acquisition::Step& step
   // A wait that times out loses its place in the queue, so the next one is longer.
   constexpr uint32_t kMostDoublings = 4;
   const uint32_t doublings = waits ? std::min(lost_places_, kMostDoublings) : 0;
-  co_await job.at_nodes(calls, step.patience.value_or(job.time_left()) * (1 << doublings));
+  constexpr Millis kWaitOfShortcut{50};
+  const Millis patience = step.patience.value_or(job.time_left()) * (1 << doublings);
+  co_await job.at_nodes(calls, waits && is_shortcut ? kWaitOfShortcut : patience);
   answers.assign(calls.size(), Acquisition::Answer::kGranted);
   for (size_t i = 0; i < calls.size(); ++i) {
     const Call& call = calls[i];
@@ -200,6 +202,7 @@ Steps Span::probe_stalled_owners(uint32_t pauses, bool& all_answer, std::string&
     const bool is_doubtful = node == nullptr || !is_reachable(*node) || refusers_.contains(group.node) ||
                              job.upstreams.outages().is_stalled(group.node);
     if (!is_doubtful || !all_answer || groups_.size() == 1) continue;
+    if (is_shortcut) co_return void(all_answer = false);
     co_await ask_for_locks({&group, 1}, step, answers, obstacle);
     unlock(group);
     all_answer = answers.front() != Acquisition::Answer::kNotNow;
@@ -243,6 +246,7 @@ Steps Span::lock() {
     if (is_held) co_return note_all_held();
     for (Group& group : groups_) unlock(group);
     if (end_turn) end_turn();
+    if (is_shortcut) co_return give_up(Cause::kConflict, obstacle);
     if (pauses == 0) job.worker.stats().router_waits.add();
     if (is_good() && (job.is_overdue() || job.is_abandoned() || needs_shard_given_up())) {
       job.worker.stats().router_timeouts.add();

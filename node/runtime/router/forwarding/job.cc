@@ -206,6 +206,12 @@ Job::Suspension Job::yield() {
   return sleep();
 }
 
+Job::Suspension Job::let_others_run() {
+  sleeps_ = true;
+  jobs.ready_.push_back(id_);
+  return {*this};
+}
+
 Millis Job::time_left() const {
   return std::max(std::chrono::ceil<Millis>(deadline_ - upstreams.now()), Forwarder::kTick);
 }
@@ -224,11 +230,33 @@ Connection* Job::take_client() {
   if (client == nullptr) return nullptr;
   jobs.by_client_.erase(client->id);
   Connection* c = std::exchange(client, nullptr);
+  c->routed.gathers = false;
   return c->closing() ? nullptr : c;
+}
+
+bool Job::has_follower() {
+  if (client == nullptr || client->closing()) followers.clear();
+  return !followers.empty();
+}
+
+void Job::take_follower() {
+  if (!has_follower()) return void(take_client());  // the answer has closed the connection
+  spec = followers.front().spec;
+  request = std::move(followers.front().request);
+  sequence = followers.front().sequence;
+  followers.pop_front();
+  args = decode(request);
+  slot = key_slot(args[1]);
+  interruption.clear();
+  renew_deadline();
 }
 
 void Job::answer(std::string_view reply) {
   if (errand) return errand->done(*errand, reply);
+  if (has_follower()) {
+    client->fill_reply(sequence, reply);
+    return take_follower();
+  }
   Connection* c = take_client();
   if (c == nullptr) return;
   // Clients connect again after a closed connection, and take an error for the end.
@@ -245,6 +273,10 @@ void Job::answer_integer(int64_t number) {
 
 void Job::fail(std::string_view error) {
   if (errand) return answer(fmt::format("-{}\r\n", error));
+  if (has_follower()) {
+    answer_error(*client, sequence, error);
+    return take_follower();
+  }
   Connection* c = take_client();
   if (c == nullptr) return;
   // After UNCERTAIN, the node that would send the invalidations is gone.

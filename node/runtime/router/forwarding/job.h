@@ -4,6 +4,7 @@
 #pragma once
 
 #include <functional>
+#include <list>
 #include <memory>
 #include <optional>
 #include <unordered_map>
@@ -89,6 +90,15 @@ class Job {
   bool outlives_client = false;            // `client` may become null at any co_await
   commands::RoutedClient routed_for = {};  // for the messages that carry the client's commands
 
+  // Later commands of the client's pipeline that run in this job too. An answer makes the first one the job's command.
+  struct Follower {
+    const commands::CommandSpec* spec;
+    std::string request;
+    uint64_t sequence;
+  };
+  std::list<Follower> followers;
+  bool has_begun = false;  // so it takes no further ones
+
   // For a job that runs a command in place of a lane or a script. It has no `client`.
   struct Errand {
     commands::Caller caller;
@@ -131,6 +141,8 @@ class Job {
   Suspension sleep();
   // Until the worker's next turn.
   Suspension yield();
+  // Until the other jobs that are ready have run.
+  Suspension let_others_run();
   bool is_overdue() const;
   Millis time_left() const;
   void renew_deadline();
@@ -169,6 +181,8 @@ class Job {
   void hang_up();
   std::vector<Lease*> waiting_leases() const;
   Connection* take_client();
+  bool has_follower();
+  void take_follower();
   void set_counted(Counted counted);
 
   const uint64_t id_;

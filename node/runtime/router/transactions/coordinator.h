@@ -4,7 +4,7 @@
 #include <unordered_map>
 
 #include "node/runtime/router/commit/script_fibers.h"
-#include "node/runtime/router/commit/span_groups.h"
+#include "node/runtime/router/commit/span_batches.h"
 #include "node/runtime/router/transactions/peeks.h"
 #include "node/runtime/router/transactions/remote_watches.h"
 
@@ -13,6 +13,7 @@ namespace guccho::runtime {
 struct Coordinator {
   ScriptFibers fibers;
   SpanGroups groups;
+  SpanBatches batches{groups};
   Peeks peeks;
   std::unordered_map<uint64_t, RemoteWatches> watches;  // by client
 

@@ -198,7 +198,13 @@ Steps exec_across(Job& job, Coordinator& coordinator, RemoteWatches watches) {
   bool watches_hold = true;
   const Span::Body body = [&](Span& its_span) { return run_queue(its_span, exec, replies); };
   const Span::Body watched = [&](Span& /*span*/) { return run_watched(span, watches, watches_hold, body); };
-  if (exec.watched.empty()) {
+  const auto is_short = [](const commands::QueuedCommand& q) {
+    return q.spec->plain || q.spec->spanning == commands::Spanning::kByKey;
+  };
+  if (exec.watched.empty() && exec.queue.size() <= SpanBatches::kMaxSlots &&
+      std::ranges::all_of(exec.queue, is_short)) {
+    co_await coordinator.batches.run(span, body);
+  } else if (exec.watched.empty()) {
     co_await coordinator.groups.run(span, body);
   } else {
     co_await span.run_once(watched);

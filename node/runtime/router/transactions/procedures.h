@@ -17,6 +17,9 @@ Steps pin_stream_positions(Job& job, bool& failed);
 // ---- on_each_key.cc ----
 // MGET and its kin.
 Steps each_key(Job& job, Coordinator& coordinator);
+// Whether such a job can run further commands of its pipeline, and this one among them.
+bool may_lead(const Job& job);
+bool may_follow(const Job& job, const commands::CommandSpec& spec, std::span<const std::string_view> args);
 
 // ---- on_spans.cc: as whole() and blocking(), for keys of several primaries ----
 Steps across(Job& job, Coordinator& coordinator);

@@ -66,6 +66,7 @@ struct ClientState : commands::Session {
     uint32_t reads_to_keep = 0;
     uint32_t scripts_taken_back = 0;
     bool sends_batches = false;  // it had all its replies when its last commands were dispatched
+    bool gathers = false;        // its job may take further commands, and all others wait (Forwarder::may_join)
     bool read_replica = false;   // since it last had nothing outstanding
     bool wrote_here = false;
     bool lost_writes = false;  // the last WAIT found one of those nodes replaced

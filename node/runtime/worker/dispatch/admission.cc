@@ -227,7 +227,7 @@ struct Way : Check {
   }
   bool applies(const Connection& c, const CommandSpec& spec, Slot slot) const {
     if (would_overtake(c, {&spec}, slot)) return true;
-    return c.router ? worker_.config().router_read_from != config::ReadFrom::kPrimary || c.readonly
+    return c.router ? worker_.config().router_read_from != config::ReadFrom::kPrimary || c.readonly || c.routed.gathers
                     : !worker_.routes().served.contains(slot);
   }
   Admitted run(Connection& c, Dispatch& d) const {
@@ -236,6 +236,10 @@ struct Way : Check {
       c.hold(Hold::kDrain);
       return Admitted::kWaits;
     };
+    if (c.routed.gathers) {
+      d.plan.forward = uses_.router->may_join(c, spec, d.args);
+      return d.plan.forward ? Admitted::kPassed : wait_for_outstanding();
+    }
     const bool barrier = spec.where != Where::kOwner || (spec.flags & (commands::kBlocking | commands::kPubsub)) != 0;
     if (c.has_outstanding() && (d.about_transaction || (barrier && !d.queueing))) return wait_for_outstanding();
 

@@ -1,0 +1,62 @@
+"""Commands on keys of several primaries share their rounds, and keep their own results."""
+
+from integration.lib import resp
+from integration.lib.router import RouterCase, key_in
+from integration.lib.spans import BESIDE_A, A, B, C, counter, wait_decided
+
+
+class Batches(RouterCase):
+    def setUp(self):
+        super().setUp()
+        self.first, self.second, self.third = self.routed(3, 0, io_threads=1, router_max_wait=20000,
+                                                          cluster_node_timeout=20000).servers
+        self.client = self.raw(self.first)
+        self.client.call("MSET", A, 0, B, 0, C, 0)
+        wait_decided([self.first, self.second, self.third])  # a decider's questions count as steps
+
+    def steps_at_second(self):
+        return int(self.second.info("commandstats")["cmdstat_exec"].split(",")[0].removeprefix("calls="))
+
+    def test_the_writes_of_a_pipeline_have_one_commit_and_their_own_replies(self):
+        steps, commits = self.steps_at_second(), counter(self.first, "transaction_commits")
+        commands = [("MSET", A, 1, B, 1), ("DEL", A, B, C), ("UNLINK", A, B), ("MSET", B, 2, C, 2), ("DEL", B, A)]
+        self.assertEqual(self.client.pipeline(commands), ["OK", 3, 0, "OK", 1])
+        self.assertLessEqual(self.steps_at_second() - steps, 4)
+        self.assertEqual(counter(self.first, "transaction_commits") - commits, len(commands))
+
+    def test_other_commands_keep_their_place(self):
+        commands, expected = [], []
+        for n in range(1, 40):
+            value = str(n).encode()
+            commands += [("MSET", A, 0, B, 0), ("MSET", A, n, B, n), ("GET", A), ("MGET", A, B), ("EXISTS", A, B, "none"),
+                         ("SET", A, "x"), ("MGET", B, A), ("DEL", A, B), ("PING",), ("MGET", A, B)]
+            expected += ["OK", "OK", value, [value, value], 2, "OK", [value, b"x"], 2, "PONG", [None, None]]
+        self.assertEqual(self.client.pipeline(commands), expected)
+
+    def test_a_refusal_concerns_only_its_own_command(self):
+        self.third.call("CONFIG", "SET", "maxmemory", 1)
+        replies = self.client.pipeline([("MSET", A, 1, B, 1), ("MSET", B, 2, C, 2), ("MSET", A, 3, B), ("DEL", A, C)])
+        self.assertEqual([str(reply).split()[0] for reply in replies], ["OK", "OOM", "ERR", "2"])
+        self.assertEqual(self.client.call("MGET", A, B, C), [None, b"1", None])
+
+    def test_a_silent_owner_holds_no_earlier_command_back(self):
+        for healthy, reply, sick in ((("MGET", A, B), [b"0", b"0"], ("EXISTS", B, C)), (("MSET", A, 1, B, 1), "OK", ("DEL", B, C))):
+            self.third.freeze()
+            self.client.send(resp.encode(*healthy) + resp.encode(*sick))
+            self.assertEqual(self.client.read(), reply)
+            self.third.thaw()
+            self.assertEqual(self.client.read(), 2)
+
+    def test_clients_of_a_worker_share_a_commit(self):
+        clients = [self.raw(self.first) for _ in range(12)]
+        for client in clients:
+            client.call("PING")
+        keys = [key_in(5500, 10900, f"own{n}") for n in range(len(clients))]
+        steps = self.steps_at_second()
+        self.first.freeze()  # so that all arrive in one turn
+        for client, key in zip(clients, keys, strict=True):
+            client.send(b"".join(resp.encode(*words) for words in (("MULTI",), ("INCR", BESIDE_A), ("INCR", key), ("EXEC",))))
+        self.first.thaw()
+        results = [[client.read() for _ in range(4)][-1] for client in clients]
+        self.assertEqual(sorted(results), [[n + 1, 1] for n in range(len(clients))])
+        self.assertLess(self.steps_at_second() - steps, len(clients))
