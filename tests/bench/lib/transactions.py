@@ -1,6 +1,7 @@
 """What transactions and scripts over several primaries cost on 3+3. ../README.md says what each row measures."""
 
 import argparse
+import contextlib
 import functools
 import subprocess
 import time
@@ -9,10 +10,11 @@ from pathlib import Path
 
 from compat.suites.framework_programs import PROGRAMS
 from integration.lib.resp import Connection, ReplyError, encode
-from integration.lib.server import REDIS, Server, die_with_parent
+from integration.lib.server import REDIS, REDIS_8, Server, die_with_parent
 from integration.lib.spans import BESIDE_A, A, B
+from integration.lib.wait import until
 
-from . import contest
+from . import applications, contest
 from .contest import BEFORE, OURS, Goal, Result
 from .cpu import cpu_micros
 from .load import CLIENTS, BenchmarkFailed, benchmark, load
@@ -23,7 +25,8 @@ SETEX_ALL = "for _, key in ipairs(KEYS) do redis.call('SETEX', key, 3600, 'value
 PURGE = "local n = 0 for _, key in ipairs(redis.call('KEYS', KEYS[1] .. '*')) do n = n + redis.call('DEL', key) end return n"
 BULLMQ = Path(__file__).with_name("bullmq.mjs")
 TIMEOUT_SECONDS = 120
-ROWS = ("shared_multi", "shared_script", "long_script", "bullmq", "purge", "sinter", "span_multi", "ten_keys", "one_primary")
+ROWS = ("shared_multi", "shared_script", "long_script", "bullmq", "purge", "sinter", "span_multi", "ten_keys", "one_server",
+        "one_primary")
 
 
 def at_most(bound: float) -> Goal:
@@ -143,6 +146,29 @@ class Transactions:
                 yield self._ratio(f"{name}_10_cache", at_most(1.05), "µs of CPU",
                                   {"not atomic": cheap, BEFORE: functools.partial(micros, self._before, command, "")})
         load(self._port, [("CONFIG", "SET", "router-atomic-commands", "yes")])
+
+    def one_server(self) -> Iterator[Result]:
+        def micros(servers: Sequence[Server], ports: Sequence[int], name: str, pipeline: int) -> float:
+            turns = self._scaled(200 // pipeline)
+            with contextlib.ExitStack() as stack:
+                clients = [stack.enter_context(Connection(ports[n % len(ports)])) for n in range(applications.CONNECTIONS)]
+                return cpu_micros(pids(servers), turns * pipeline * len(clients),
+                                  lambda: applications.send_in_turns(clients, applications.OPERATIONS[name][0], pipeline, turns))
+
+        with contextlib.ExitStack() as cleanup:
+            peers = [Server(REDIS_8, cluster=False, repl_diskless_sync_delay=0) for _ in range(2)]
+            for peer in peers:
+                cleanup.callback(peer.remove)
+                peer.start()
+            peers[1].call("REPLICAOF", "127.0.0.1", peers[0].port)
+            until(lambda: peers[1].info("replication")["master_link_status"] == "up", 30, "the peer's replica is in sync")
+            sides = {OURS: (self._servers, [server.router_port for server in self._servers]), "Redis 8": (peers, [peers[0].port])}
+            for _, ports in sides.values():
+                load(ports[0], [("SET", f"key:{number}", applications.VALUE) for number in range(applications.KEYS)])
+            for name, (_, *goals) in applications.OPERATIONS.items():
+                for pipeline, goal in zip((1, 8), goals, strict=True):
+                    yield self._ratio(f"{name}_p{pipeline}", at_most(goal), "µs of CPU", {
+                        label: functools.partial(micros, *side, name, pipeline) for label, side in sides.items()})
 
     def sinter(self) -> Iterator[Result]:
         load(self._port, [("SADD", A, "member:1", "stranger"),
