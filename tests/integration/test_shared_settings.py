@@ -27,13 +27,14 @@ class SharedSettings(RouterCase):
         until(lambda: b"zz-mark" in server.call("ACL", "USERS"), 20, "the settings have come")
 
     def test_a_new_node_and_a_restarted_one_get_them(self):
-        self.client.call("CONFIG", "SET", "notify-keyspace-events", "Egx", "replica-priority", 5)
+        self.client.call("CONFIG", "SET", "notify-keyspace-events", "Egx", "replica-priority", 5, "appendonly", "yes")
         self.client.call("ACL", "SETUSER", *CART)
         self.restart(self.first)
         joined = self.join(self.nodes)
         until(lambda: joined.call("ACL", "LIST") == self.second.call("ACL", "LIST"), 20, "the new node has the users")
         for server in (self.first, joined):
-            self.assertEqual([value(server, "notify-keyspace-events"), value(server, "replica-priority")], ["gxE", "100"])
+            self.assertEqual([value(server, name) for name in ("notify-keyspace-events", "replica-priority", "appendonly")],
+                             ["gxE", "100", "no"])
             self.assertEqual(self.raw(server).call("AUTH", "cart", "secret"), "OK")
 
     def test_the_configuration_of_a_node_wins(self):

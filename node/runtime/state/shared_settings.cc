@@ -30,11 +30,10 @@ std::optional<std::string_view> SharedSetting::user() const {
 bool SharedSetting::is_ruled_by_resource(const config::Config& config) const {
   if (!config.live) return false;
   if (user()) return config.live->users.contains(std::string(*user()));
-  // spec.persistence always says what is kept on disk.
   const auto is_this = [this](const auto& entry) {
     return config::find_directive(entry.first) == config::find_directive(name);
   };
-  return name == "save" || name == "appendonly" || std::ranges::any_of(config.live->directives, is_this);
+  return std::ranges::any_of(config.live->directives, is_this);
 }
 
 std::vector<std::string> words_of(std::span<const SharedSetting> settings) {

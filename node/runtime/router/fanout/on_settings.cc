@@ -136,8 +136,11 @@ bool sets_shared_directive(std::span<const std::string_view> args) {
 }
 
 // A node that lacks the nodes' login cannot ask for it, and other secrets should not pass through further commands.
+// A node that has started without its files would overwrite them as soon as it saves.
 bool is_copied_to_new_nodes(const config::Directive& directive) {
-  return !is_about_one_node(directive) && !directive.has(config::kSensitive) && directive.name != "masteruser";
+  constexpr std::string_view kOthers[] = {"masteruser", "appendonly", "save"};
+  return !is_about_one_node(directive) && !directive.has(config::kSensitive) &&
+         std::ranges::count(kOthers, directive.name) == 0;
 }
 
 Steps config_set(Job& job) {
