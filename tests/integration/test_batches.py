@@ -40,7 +40,8 @@ class Batches(RouterCase):
         self.assertEqual(self.client.call("MGET", A, B, C), [None, b"1", None])
 
     def test_a_silent_owner_holds_no_earlier_command_back(self):
-        for healthy, reply, sick in ((("MGET", A, B), [b"0", b"0"], ("EXISTS", B, C)), (("MSET", A, 1, B, 1), "OK", ("DEL", B, C))):
+        reads, writes = (("MGET", A, B), [b"0", b"0"], ("EXISTS", B, C)), (("MSET", A, 1, B, 1), "OK", ("DEL", B, C))
+        for healthy, reply, sick in (reads, writes):
             self.third.freeze()
             self.client.send(resp.encode(*healthy) + resp.encode(*sick))
             self.assertEqual(self.client.read(), reply)

@@ -285,6 +285,8 @@ class Figures(Case):
     def spans(self, cluster):
         entry, owner = cluster.servers[:2]
         entry.call("CONFIG", "SET", "router-max-wait", 10000)
+        with self.client(entry.directives["router-port"], ("BLPOP", "{c}none", 0)):
+            self.moves(entry, "forwarded_blocked_clients")
         with owner.connect() as link:  # a lock that its coordinator does not know
             link.pipeline([("CLUSTER", "ROUTER", "HELLO"), ("MULTI",),
                            ("MULTI", "TRYLOCK", 1, 0, "READ", entry.node_id(), 0, 0, 0, ""), ("EXISTS", "c"), ("EXEC",)])

@@ -43,6 +43,11 @@ class Loader(FilesCase):
             self.assertEqual(self.last.stat().st_size, self.size)
             self.assertEqual(crash(server).call("GET", "k"), b"3")
 
+    def test_the_lock_records_of_release_0_2_0_are_passed_over(self):
+        lock = encode("PING", f"lock add 7 {'a' * 40} 7629")
+        part = encode("MULTI") + SET + encode("PING", "lock part 7 1 *1\r\n+OK\r\n") + encode("EXEC")
+        self.assertEqual(crash(self.killed(lock + part)).call("APPEND", "k", "!"), len("later!"))
+
     def test_a_torn_end_with_aof_load_truncated_no(self):
         self.expect_refusal(self.killed(SET[:-4], aof_load_truncated="no"), self.last, f"offset {self.size}", "truncated")
 

@@ -63,7 +63,8 @@ class ReaderPort(PortsCase):
         router.call("FUNCTION", "LOAD", "#!lua name=f\nredis.register_function('set', function(KEYS) " + write + " end)")
         for key in (A, C):
             for command in (("SET", key, 0), ("DEL", A, C), ("FLUSHALL",), ("BLPOP", key, 0), ("FCALL", "set", 1, key),
-                            ("EVAL", "#!lua\n" + write, 1, key), ("FT.CREATE", "i", "SCHEMA", "t", "TEXT"), ("FUNCTION", "FLUSH")):
+                            ("EVAL", "#!lua\n" + write, 1, key), ("FT.CREATE", "i", "SCHEMA", "t", "TEXT"),
+                            ("FUNCTION", "FLUSH")):
                 self.assertRegex(str(reader.ask(*command)), "^READONLY", command)
             for script in (("EVAL", write), ("EVALSHA", router.call("SCRIPT", "LOAD", write))):
                 for keys in ((1, key), (2, A, C)):
@@ -108,7 +109,8 @@ class SentinelPort(PortsCase):
                 self.assertEqual(replica.call("ROLE")[0], b"slave")
         sentinels = {int(fields(listed)["port"]) for listed in asking.call("SENTINEL", "SENTINELS", "mymaster")}
         self.assertEqual(len(sentinels), 4)
-        self.assertLess(sentinels, {server.directives["router-sentinel-port"] for server in cluster.servers if server is not other})
+        others = [server for server in cluster.servers if server is not other]
+        self.assertLess(sentinels, {server.directives["router-sentinel-port"] for server in others})
 
         listening.call("PSUBSCRIBE", "+switch*")
         named.kill()

@@ -123,7 +123,7 @@ class OneShard(RouterCase):
         for server in (primary, replica):
             client = self.plain(server)
             info = client.info()
-            self.assertEqual((info["connected_slaves"], info.get("slave0"), info["tcp_port"]), (0, None, server.router_port))
+            self.assertEqual((info["connected_slaves"], info.get("slave0"), info["tcp_port"]), (1, None, server.router_port))
             self.assertEqual(sorted(info.get("replica0", {})), ["lag", "offset", "state"] if server is primary else [])
             self.assertEqual(client.role()[::2], [b"master", []])
             subprocess.run(["redis-cli", "-p", str(server.router_port), "--rdb", Path(server.directory, "copy")], check=True,

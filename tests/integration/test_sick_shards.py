@@ -69,11 +69,11 @@ class StalledOwner(RouterCase):
     def test_one_that_freezes_under_its_lock(self):
         """The script pauses at the coordinator with all locks held."""
         script = ("local function now() local t = redis.call('TIME') return t[1] * 1e6 + t[2] end "
-                  "redis.call('INCR', KEYS[1]) local began = now() while now() - began < 4e5 do end "
+                  "redis.call('INCR', KEYS[1]) local began = now() while now() - began < 2e6 do end "
                   "return redis.call('INCR', KEYS[2])")
         client, before = self.raw(self.first), self.locks_asked_of_second()
         client.send(resp.encode("EVAL", script, 2, B, C))
-        until(lambda: self.locks_asked_of_second() > before + 1, 10, "the script runs")
+        until(lambda: self.locks_asked_of_second() > before, 10, "the script has its locks")
         self.third.freeze()
         with self.second.connect(timeout=5) as bystander:
             self.assertEqual(bystander.call("GET", B), b"0")

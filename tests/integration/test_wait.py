@@ -81,7 +81,7 @@ class Wait(Case):
             number = waiter.call("CLIENT", "ID")
             for turn in range(40):
                 waiter.send(encode("WAIT", 1000, 0))
-                until(lambda: node.info("clients")["blocked_clients"] == "1", 10, "it waits")
+                until(lambda: b"flags=b" in other.call("CLIENT", "LIST", "ID", number), 10, "it waits")  # INFO may lag
                 replica = socket.create_connection(("127.0.0.1", node.port))
                 # Both are read in one turn: the cut and the end of the waiting want the exclusive section together.
                 node.freeze()
