@@ -60,6 +60,7 @@ struct MemoryAccount {
   uint64_t data = 0;
   uint64_t fragmentation = 0;
   uint64_t clients = 0;
+  uint64_t subscriptions = 0;  // of `clients`. They last, so they lower the room for data
   uint64_t replication = 0;
   uint64_t snapshots = 0;
   uint64_t loads = 0;

@@ -142,9 +142,11 @@ metrics::MemoryAccount MemoryKeeper::account() const {
       a.outside_heap += kept + keyspace->allocator().mapped().pinned();
     }
     a.clients += worker.clients().memory();
+    a.subscriptions += worker.pubsub().subscription_bytes();
     a.queues += worker.memory_upkeep().queue_bytes();
   }
   a.queues += node_.workers.at(0).eviction().bytes_under_way();
+  a.clients += a.subscriptions;
   using enum MemoryUse;
   for (const MemoryUse use : {kRouter, kCursors, kQuery, kQuestion, kScan, kAnswer}) a.clients += counted_memory(use);
   a.scripts = scripting::script_memory() + node_.scripts.bytes();
@@ -169,7 +171,7 @@ memory::Usage MemoryKeeper::usage() {
                       .promised = promised_memory(),
                       .data = a.data,
                       .holes = a.fragmentation,
-                      .buffers = a.clients + a.queues + a.scripts + a.loads + socket_memory(),
+                      .buffers = a.clients - a.subscriptions + a.queues + a.scripts + a.loads + socket_memory(),
                       .unsent = a.snapshots + at_least_zero(a.replication, node_.config()->repl_backlog_size),
                       .wanted = take_wanted_memory()};
   for (uint16_t i = 0; i < node_.workers.size(); ++i) {

@@ -121,8 +121,10 @@ Steps keys(Job& job) {
   Walk walk{.request = {"SCAN", "", "MATCH", job.args[1], "COUNT", "10000"}};
   const bool in_pages = !job.worker.routes().has_older;
   if (!in_pages) co_await ask_each_for_keys(job, walk);
+  MemoryReservation found(MemoryUse::kRouter);
   for (bool more = in_pages; more; more = walk.cursor != 0 && walk.error.empty()) {
     co_await read_page(job, walk);
+    found.hold(walk.keys.capacity());
     if (walk.keys.size() <= job.worker.config().proto_max_bulk_len) continue;
     walk.error = "ERR The reply would be larger than proto-max-bulk-len; use SCAN";
   }

@@ -77,6 +77,13 @@ bool remove_from(StringMap<LocalSubscriptions::Receivers>& map, std::string_view
   return true;
 }
 
+// An estimate. A name's only subscriber also bears its entries at the worker, in the directory and for the bus.
+uint64_t bytes_of_subscription(std::string_view name, bool is_only_one) {
+  constexpr uint64_t kOfSubscriber = 136;
+  constexpr uint64_t kOfName = 400;
+  return name.size() + kOfSubscriber + (is_only_one ? 2 * name.size() + kOfName : 0);
+}
+
 // The shard of a node is named by its primary.
 const NodeId& shard_of(const cluster::NodeView& n) {
   return n.is_replica() ? n.primary_id : n.id;
@@ -94,13 +101,17 @@ void PubSub::subscribed(Connection& c, SubscriptionKind kind, std::string_view n
     if (c.subscriptions->channels.size() + c.subscriptions->patterns.size() > kMostOfGuest) c.close_soon();
     return;
   }
-  of_kind(subscriptions_, kind)[std::string(name)].insert(&c);
+  LocalSubscriptions::Receivers& receivers = of_kind(subscriptions_, kind)[std::string(name)];
+  if (receivers.insert(&c).second) bytes_.set(bytes_.get() + bytes_of_subscription(name, receivers.size() == 1));
   change(c, kind, name, 1);
 }
 
 void PubSub::unsubscribed(Connection& c, SubscriptionKind kind, std::string_view name) {
   if (c.kind == SessionKind::kPubsub && c.subscriptions->empty()) c.kind = SessionKind::kNormal;
-  if (remove_from(of_kind(subscriptions_, kind), name, c)) change(c, kind, name, -1);
+  auto& by_name = of_kind(subscriptions_, kind);
+  if (!remove_from(by_name, name, c)) return;
+  bytes_.set(bytes_.get() - bytes_of_subscription(name, !by_name.contains(name)));
+  change(c, kind, name, -1);
 }
 
 void PubSub::change(Connection& c, SubscriptionKind kind, std::string_view name, int64_t by) {

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/base/relaxed.h"
 #include "node/commands/host.h"
 #include "node/runtime/worker/connection/connection.h"
 #include "node/runtime/worker/connection/connection_table.h"
@@ -31,6 +32,8 @@ class PubSub {
   // The routes have changed.
   void drop_foreign_shard_channels();
   void close_subscribers();
+  // Any thread.
+  uint64_t subscription_bytes() const { return bytes_.get(); }
 
   // ---- publishing ----
   enum class Scope : uint8_t {
@@ -69,6 +72,7 @@ class PubSub {
   NodeState& node_ = worker_.node();
   const Uses uses_;
   LocalSubscriptions subscriptions_;
+  Relaxed<uint64_t> bytes_;
   MessageInbox::Messages own_messages_;  // of the running unit, to our own subscribers
   MessageInbox::Messages collected_;
   DirectoryReader subscribers_{node_.directory};
