@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #define XXH_INLINE_ALL
+#define XXH_NO_INLINE_HINTS 1  // g++ cannot follow its forced inlining at -Og
 #include <xxhash.h>
 
 #include <iterator>
