@@ -55,8 +55,10 @@ void FakeWorld::end_pod(Place& place) {
   end(place, "deleted");
   if (never_ran) place.instance.life = Pending{"its pod is not there yet"};
   place.instance.absent = true;
-  if (std::exchange(place.is_claim_deleted, false) || !place.instance.keeps_files) {
-    forget_volume(place.instance.id);
+  if (const auto decided = std::exchange(place.claim_deleted_at, {}); decided || !place.instance.keeps_files) {
+    // Kubernetes cannot take a claim's deletion back, whatever has happened since.
+    const auto forget = [&] { forget_volume(place.instance.id); };
+    decided ? nodes_.cluster.as_stop(*decided, forget) : forget();
     claims_.erase(place.instance.id);
     place.bound_to.clear();
   }

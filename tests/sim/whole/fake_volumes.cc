@@ -57,7 +57,7 @@ Answer FakeWorld::replace_volume(const RedisCluster& /*cluster*/, InstanceId id,
     const auto found = places_.find(id);
     if (found == places_.end() || found->second.instance.incarnation != incarnation)
       return Answer::conflict("another incarnation runs");
-    found->second.is_claim_deleted = true;
+    found->second.claim_deleted_at = nodes_.cluster.now();
     terminate(found->second, Ending::kRestart);
     return Answer::accepted();
   });

@@ -212,7 +212,7 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
     uint64_t memory_limit = 0;  // of its pod
     std::optional<UnixMillis> resize_began;
     std::string resize_refusal;
-    bool is_claim_deleted = false;  // the claim goes with this pod
+    std::optional<Instant> claim_deleted_at = {};  // the claim goes with this pod
   };
 
   // Runs `act` unless a fault is due, and decides what the caller hears of it.
