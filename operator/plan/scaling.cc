@@ -71,8 +71,12 @@ std::optional<Hold> retire(const Picture& picture, const Member& leaving, Draft&
   if (const auto followers = picture.followers(leaving.id); !followers.empty()) {
     return block("StillFollowed", followers[0]->str() + " follows it");
   }
-  if (const auto viewers = picture.knowing(leaving.id); !viewers.empty() && !leaving.id.is_null()) {
+  if (auto viewers = picture.knowing(leaving.id); !viewers.empty() && !leaving.id.is_null()) {
     if (!may_forget_now(picture, leaving, draft.steps)) return std::nullopt;
+    // After another voter's end, a voter refuses to forget this one. A candidate must then still know it too.
+    std::ranges::stable_partition(viewers, [](const Member* viewer) {
+      return std::ranges::count(viewer->status->electorate.voters, viewer->id) != 0;
+    });
     for (const Member* viewer : viewers) draft.add(Forget{viewer->at(), leaving.id});
     return std::nullopt;  // removed once every node's view says that it is forgotten
   }

@@ -32,6 +32,18 @@ bool is_left_behind(const Picture& picture, const Member& member) {
   });
 }
 
+bool is_vote_missed(const Picture& picture, const Member& leaving) {
+  if (leaving.wanted || !leaving.answers() || is_left_behind(picture, leaving)) return false;
+  return std::ranges::any_of(picture.members, [&](const Member& viewer) {
+    if (!viewer.answers() || !picture.owns_slots(viewer.id) || picture.knows(viewer, leaving)) return false;
+    const ElectorateView& list = viewer.status->electorate;
+    if (!list.can_decide || std::ranges::count(list.voters, leaving.id) == 0) return false;
+    const auto others = std::ranges::count_if(
+        list.voters, [&](const NodeId& id) { return id != leaving.id && picture.by_id(id) != nullptr; });
+    return 2 * others <= std::ssize(list.voters) && 2 * (others + 1) > std::ssize(list.voters);
+  });
+}
+
 const Member* awaited_voter(const Picture& picture) {
   const ElectorateView* newest = nullptr;
   for (const Member& member : picture.members) {
@@ -53,6 +65,7 @@ bool may_forget_now(const Picture& picture, const Member& leaving, std::span<con
     if (holder == nullptr || primary->status->electorate.version > holder->status->electorate.version) holder = primary;
   }
   if (holder == nullptr || holder->status->electorate.version == 0) return true;
+  if (is_vote_missed(picture, leaving)) return false;
   const ElectorateView& list = holder->status->electorate;
   const auto is_forgotten = [&](const NodeId& id) {
     return id != holder->id && picture.seen_by(*holder, id) == nullptr;
@@ -70,6 +83,9 @@ bool may_forget_now(const Picture& picture, const Member& leaving, std::span<con
   if (!list.can_decide) return awaited_voter(picture) == nullptr;
   const auto answering =
       std::ranges::count_if(list.voters, [&](const NodeId& id) { return picture.by_id(id) != nullptr; });
+  // A chosen list is even only for a moment, and tolerates one fault less than the odd list that follows.
+  const bool is_changing = list.chosen && !list.joint && list.voters.size() % 2 == 0;
+  if (is_changing && answering == std::ssize(list.voters)) return false;
   return 2 * (answering - 1) > std::ssize(list.voters);
 }
 

@@ -20,6 +20,10 @@ VoterGroups voter_groups(const Picture& picture);
 // nobody.
 bool is_left_behind(const Picture& picture, const Member& member);
 
+// Whether another voter has ended while a scale-in made some nodes forget this one, so that there is no majority
+// without it. Those nodes must meet it again.
+bool is_vote_missed(const Picture& picture, const Member& leaving);
+
 // Returns a node that a list of one or two voters is about to admit, or null. Until then the list cannot spare a voter.
 const Member* awaited_voter(const Picture& picture);
 
