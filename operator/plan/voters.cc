@@ -83,9 +83,6 @@ bool may_forget_now(const Picture& picture, const Member& leaving, std::span<con
   if (!list.can_decide) return awaited_voter(picture) == nullptr;
   const auto answering =
       std::ranges::count_if(list.voters, [&](const NodeId& id) { return picture.by_id(id) != nullptr; });
-  // A chosen list is even only for a moment, and tolerates one fault less than the odd list that follows.
-  const bool is_changing = list.chosen && !list.joint && list.voters.size() % 2 == 0;
-  if (is_changing && answering == std::ssize(list.voters)) return false;
   return 2 * (answering - 1) > std::ssize(list.voters);
 }
 
