@@ -48,6 +48,7 @@ class KeyedCluster final : public Simulation {
   void as_stop(Instant decided, const std::function<void()>& action);
   // The removal of the node was ordered, so its copy does not count. After a fault it may be the last one with a key.
   void note_forgotten(const NodeId& node);
+  bool is_forgotten(const NodeId& node) const { return forgotten_.contains(node); }
   void note_reset(const NodeId& node) { forgotten_.erase(node); }
 
   Micros up_to(Micros most) { return Micros(1 + rng.below(static_cast<uint64_t>(most.count()))); }

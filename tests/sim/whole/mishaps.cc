@@ -161,6 +161,12 @@ void Mishaps::start_copied_volume(InstanceId victim) {
       nodes_.as_fault(remove);
       return checker_.note_rollback(keys & nodes_.ledger.destroyed());
     }
+    // The operator has had the original's ID forgotten, so the copy's last writes have reached nobody.
+    if (copy.view() != nullptr && nodes_.is_forgotten(copy.id())) {
+      sim::KeySet only_here = copy.data().keys();
+      for (const auto& [shard, keys] : nodes_.holdings().anywhere) only_here -= keys;
+      nodes_.ledger.note_destroyed(only_here);
+    }
     // The peers may have taken the copy while the original had a fault.
     nodes_.as_stop(began, remove);
   });
