@@ -19,10 +19,13 @@ Answer SlotRequests::handle(const request::AddSlots& r) {
     if (!busy && slots_.owner(s) != nullptr) busy = s;
   });
   if (busy) return refuse(Kind::kWrongOwner, fmt::format("ERR Slot {} is already busy", busy->value));
+  // Redis allows it. Here the replica would take writes, which its next sync would delete.
+  if (self_->is_replica()) return refuse(Kind::kWrongRole, "ERR Please use ADDSLOTS only with masters.");
   r.slots.for_each([&](Slot s) {
     moves_.importing.erase(s.value);
     slots_.assign(s, *self_);
   });
+  move_news_.tell_moves();  // a replica may take new keys of these slots for the remains of a move
   saves_.must_save();
   return "OK";
 }

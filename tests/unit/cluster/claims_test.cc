@@ -239,6 +239,31 @@ SlotSet slots_from(uint16_t first, uint16_t last) {
   return SlotSet::of(std::vector<SlotRange>{{Slot(first), Slot(last)}});
 }
 
+TEST(Claims, AReplicaHasNoProofForSlotsThatItsPrimaryTookBackAfterAMove) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  const bus::Claim claim = parse_claim(offer(f)).value_or(bus::Claim());
+  f.step(0, ClientRequest{RequestId(100'000), request::HandOver{claim}});
+  ASSERT_TRUE(f.run_until([&] { return f.owner(0, 5) == 1U && f.owner(3, 5) == 1U; }));
+  f.run(Millis(50));
+  ASSERT_EQ(f.request(0, request::DelSlots{kClaimed}), "OK");
+  ASSERT_EQ(f.request(0, request::AddSlots{kClaimed}), "OK");
+  f.run(Millis(20));
+  f.kill(0);
+  ASSERT_TRUE(elect(f, 3));
+  for (const Effect& effect : f.peers[3].effects) {
+    const auto* drop = std::get_if<DropKeysInSlots>(&effect);
+    EXPECT_TRUE(drop == nullptr || drop->proof == discard::Proof::kNone);
+  }
+}
+
+TEST(Claims, AReplicaTakesNoSlots) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  ASSERT_EQ(f.request(4, request::DelSlots{kClaimed}), "OK");
+  EXPECT_EQ(f.request(4, request::AddSlots{kClaimed}), "-ERR Please use ADDSLOTS only with masters.");
+}
+
 // In these three, node 1 may have to replace its successor before it has synced with it.
 TEST(Claims, ATargetKeepsItsCopyUntilEachSlotIsElsewhere) {
   Fabric f;
