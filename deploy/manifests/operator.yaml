@@ -804,7 +804,7 @@ spec:
                   Locally, spec.local has them.
                 properties:
                   reader:
-                    description: The cluster as one read-only replica, at port 6381,
+                    description: The cluster as one read-only replica, at port 6378,
                       and at port 6380 of the Service NAME-ro.
                     type: boolean
                   sentinel:

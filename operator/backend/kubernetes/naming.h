@@ -58,7 +58,7 @@ inline constexpr const char* kSteerAnnotation = "guccho.io/next-machine";
 // Every pod has an address of its own, so that all have the same ports.
 inline constexpr uint16_t kPort = 6379;
 inline constexpr uint16_t kRouterPort = 6380;
-inline constexpr uint16_t kReaderPort = 6381;
+inline constexpr uint16_t kReaderPort = 6378;  // listeners take the ports from 6381 on
 inline constexpr uint16_t kSentinelPort = 26379;
 inline constexpr uint16_t kBusPort = 16379;
 inline constexpr uint16_t kAdminPort = 7379;

@@ -20,12 +20,12 @@ class FurtherPorts(ClusterCase):
         self.patch(ports={"reader": True, "sentinel": True})
         until(lambda: len(self.status()["live"]["listeners"]) == 3, 120, "the listener has all three ports")
         self.wait_settled(2)
-        self.assertEqual(self.service_ports(), before | {"shop": [6379, 6380, 6381, 26379], "shop-ro": [6380],
-                                                         "shop-public": [6380, 6381, 26379]})
+        self.assertEqual(self.service_ports(), before | {"shop": [6379, 6380, 6378, 26379], "shop-ro": [6380],
+                                                         "shop-public": [6380, 6378, 26379]})
         policy = self.kubectl.get("networkpolicy", "shop", "--namespace", self.namespace)
-        self.assertEqual([port["port"] for port in policy["spec"]["ingress"][1]["ports"]], [6379, 6380, 6381, 26379])
+        self.assertEqual([port["port"] for port in policy["spec"]["ingress"][1]["ports"]], [6379, 6380, 6378, 26379])
         self.assertEqual(self.ask(host, 26379, "sentinel", "get-master-addr-by-name", "mymaster"), [host, "6380"])
-        self.assertIn(f"{host}:6381", self.ask(host, 26379, "sentinel", "replicas", "mymaster"))
+        self.assertIn(f"{host}:6378", self.ask(host, 26379, "sentinel", "replicas", "mymaster"))
         self.assertIn(f"shop-0-1.shop-nodes.{self.namespace}.svc", self.ask(host, 26379, "sentinel", "sentinels", "mymaster"))
         self.ask(host, 6380, "set", "greeting", "hello")
         reader = f"shop-ro.{self.namespace}.svc"

@@ -336,7 +336,7 @@ spec:
                     reader:
                       type: boolean
                       description: >-
-                        The cluster as one read-only replica, at port 6381, and at port 6380 of the Service NAME-ro.
+                        The cluster as one read-only replica, at port 6378, and at port 6380 of the Service NAME-ro.
                     sentinel:
                       type: boolean
                       description: A sentinel at port 26379, for clients of Sentinel.
