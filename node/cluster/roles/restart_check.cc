@@ -108,6 +108,10 @@ void RestartChecks::resume_forgotten_slots(const bus::UpdateBody& told) {
   told.slots->for_each([&](Slot s) {
     if (!has_newer_owner(s, told.config_epoch)) slots_.assign(s, *self_);
   });
+  // It has given these away since. A claim in the newer epoch would take them from their owner, without the keys.
+  SlotSet::where([&](Slot s) { return slots_.owner(s) == self_ && !told.slots->contains(s); }).for_each([&](Slot s) {
+    slots_.unassign(s);
+  });
   self_->config_epoch = told.config_epoch;
   acceptor_.observe_epoch(CurrentEpoch(told.config_epoch.value));
   saves_.must_save();

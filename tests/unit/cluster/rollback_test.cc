@@ -45,6 +45,28 @@ TEST(Rollback, APrimaryWhoseFilesCallItAReplicaHandsItsSlotsOver) {
   EXPECT_TRUE(f.logged(kItsReplica, "FilesOutdated"));
 }
 
+TEST(Rollback, APrimaryDoesNotTakeBackTheSlotsThatItGaveAwayAfterItsSnapshot) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  f.run(Millis{2000});
+  Fabric::Peer& peer = f.peers[kFirstPrimary];
+  const std::pair snapshot(peer.conf, peer.own);
+  const Slot given(5);
+  ASSERT_EQ(f.request(kFirstPrimary, request::LeaveSlots{only(given), f.id(1)}), kConfirmedSwitch);
+  ASSERT_EQ(f.request(1, request::ExpectSlots{only(given), f.id(kFirstPrimary)}), "OK");
+  const bus::Claim claim = parse_claim(f.request(1, request::OfferClaim{{f.id(4)}})).value_or(bus::Claim());
+  f.step(kFirstPrimary, ClientRequest{RequestId(100'000), request::HandOver{claim}});
+  f.run(Millis{2000});
+  ASSERT_TRUE(f.request(kFirstPrimary, request::BumpEpoch{}).starts_with("BUMPED"));
+  f.run(Millis{1000});
+
+  f.kill(kFirstPrimary);
+  std::tie(peer.conf, peer.own) = snapshot;
+  f.start(kFirstPrimary);
+  f.run(Millis{3000});
+  for (const size_t node : {0U, 1U, 2U}) EXPECT_EQ(f.owner(node, given.value), 1U) << node;
+}
+
 TEST(Rollback, APrimaryLearnsOfTheSlotsThatItGotAfterItsSnapshot) {
   Fabric f;
   ASSERT_TRUE(f.form(3, 1));
