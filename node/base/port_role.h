@@ -1,4 +1,4 @@
-// What the cluster looks like to a client of one of the router's ports.
+// The role that each of the router's ports plays for its clients.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// What only the Sentinel port does: its few commands, its INFO and ROLE, and its events.
+// The Sentinel port's own commands, INFO, ROLE and events.
 #pragma once
 
 #include <span>

@@ -29,7 +29,7 @@ enum class JobKind : uint8_t {
   kFindPorts,
 };
 
-// What only the worker can find out about the command and its client. The choice asks only what it needs.
+// Facts about a command and its client that only the worker has. The choice asks for each one when it needs it.
 class RouteFacts {
  public:
   struct Scripts {

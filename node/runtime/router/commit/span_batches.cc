@@ -1,4 +1,4 @@
-// Who leads a batch, and how long it waits for members.
+// Chooses the leader of a batch, and limits its wait for members.
 #include "node/runtime/router/commit/span_batches.h"
 
 #include <algorithm>

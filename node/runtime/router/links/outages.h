@@ -1,4 +1,4 @@
-// What one router knows of shards that do not serve, so that its commands need not each find that out again. Pure.
+// A router's record of the shards that do not serve, so that each command need not detect the outage again. Pure.
 #pragma once
 
 #include <map>

@@ -13,7 +13,7 @@
 
 namespace guccho::runtime {
 
-// What the commands of a run have in common. Two scripts differ as two commands do.
+// All commands of a run have the same kind. Two different scripts have different kinds.
 struct CommandKind {
   const commands::CommandSpec* spec = nullptr;
   size_t script = 0;  // a hash of its text or name
