@@ -63,6 +63,7 @@ class Sites(Case):
         for folder in (volume, volume / "admin"):
             folder.chmod(0o2770)
         server.restart()
+        server.terminate()  # a running node renames its temporary files
         files = [*volume.glob("appendonlydir/*"), *volume.glob("nodes.conf*"), volume / "appendonlydir"]
         self.assertEqual([file.name for file in files if not file.stat().st_mode & stat.S_IWGRP], [])
         self.assertEqual(stat.S_IMODE((volume / "admin").stat().st_mode) & 0o077, 0)
