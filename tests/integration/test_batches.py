@@ -17,12 +17,38 @@ class Batches(RouterCase):
     def steps_at_second(self):
         return int(self.second.info("commandstats")["cmdstat_exec"].split(",")[0].removeprefix("calls="))
 
+    def transactions(self, *queues):
+        commands = [command for queue in queues for command in (("MULTI",), *queue, ("EXEC",))]
+        return [reply for command, reply in zip(commands, self.client.pipeline(commands), strict=True) if command == ("EXEC",)]
+
     def test_the_writes_of_a_pipeline_have_one_commit_and_their_own_replies(self):
         steps, commits = self.steps_at_second(), counter(self.first, "transaction_commits")
         commands = [("MSET", A, 1, B, 1), ("DEL", A, B, C), ("UNLINK", A, B), ("MSET", B, 2, C, 2), ("DEL", B, A)]
         self.assertEqual(self.client.pipeline(commands), ["OK", 3, 0, "OK", 1])
         self.assertLessEqual(self.steps_at_second() - steps, 4)
         self.assertEqual(counter(self.first, "transaction_commits") - commits, len(commands))
+
+    def test_the_transactions_of_a_pipeline_have_one_commit_and_their_own_replies(self):
+        steps = self.steps_at_second()
+        replies = self.transactions([("INCR", A), ("INCR", B)], [("INCR", B)], [("DEL", A, C), ("GET", B)], [("LPOP", B), ("INCR", A)])
+        self.assertEqual(replies[:3], [[1, 1], [2], [2, b"2"]])
+        self.assertEqual([str(reply).split()[0] for reply in replies[3]], ["WRONGTYPE", "1"])
+        self.assertLessEqual(self.steps_at_second() - steps, 4)
+
+    def test_a_refused_transaction_leaves_its_neighbours_whole(self):
+        self.third.call("CONFIG", "SET", "maxmemory", 1)
+        both = [("INCR", A), ("INCR", B)]
+        replies = self.transactions(both, [("INCR", B), ("INCR", C)], both, [("INCR", A), ("NONSENSE",)], both, [("INCR", C)], [])
+        self.assertEqual([reply if isinstance(reply, list) else str(reply).split()[0] for reply in replies],
+                         [[1, 1], "EXECABORT", [2, 2], "EXECABORT", [3, 3], "EXECABORT", []])
+
+    def test_commands_between_transactions_keep_their_place(self):
+        both = [("MULTI",), ("INCR", A), ("INCR", B), ("EXEC",)]
+        commands = [*both, ("GET", A), *both, ("MULTI",), ("INCR", A), ("DISCARD",), *both, ("WATCH", B), ("INCR", B), *both,
+                    *both, ("MULTI",), ("SELECT", 1), ("INCR", A), ("EXEC",), *both, *both, ("EXEC",)]
+        replies = [reply for reply in self.client.pipeline(commands) if reply not in ("OK", "QUEUED")]
+        self.assertEqual(replies[:-1], [[1, 1], b"1", [2, 2], [3, 3], 4, None, [4, 5], ["OK", 1], [2, 1], [3, 2]])
+        self.assertIn("without MULTI", str(replies[-1]))
 
     def test_other_commands_keep_their_place(self):
         commands, expected = [], []

@@ -237,14 +237,31 @@ Forwarder::Way Router::take_plain(Connection& c, const CommandSpec& spec, std::s
   return way;
 }
 
+bool Router::may_join(const Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
+                      const Target& target) const {
+  const Job& job = *jobs_.of_client(c.id);
+  if (!job.exec) return procedures::may_follow(job, spec, args);
+  if (spec.role == commands::Role::kMulti) return args.size() == 1;
+  const bool has_owners = target.slot && (target.spans_primaries || !target.nowhere_whole);
+  return spec.role == commands::Role::kExec && has_owners && procedures::may_follow(job, c.transaction);
+}
+
+// Until the end of this turn, the connection's next commands may join its job.
+void Router::begin_gathering(Connection& c) {
+  const Job* job = jobs_.of_client(c.id);
+  c.routed.gathers = job != nullptr && c.is_plain() && c.user->unrestricted() && isolates_commands(worker_) &&
+                     !is_memory_tight() && (job->exec ? procedures::may_lead(*job->exec) : procedures::may_lead(*job));
+  if (c.routed.gathers) c.hold(Hold::kNone);
+}
+
 void Router::take(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
                   const Target& target) {
-  if (c.routed.gathers) return jobs_.of_client(c.id)->followers.push_back({&spec, encode(args), c.replies.reserve()});
+  if (c.routed.gathers) {
+    return jobs_.of_client(c.id)->followers.push_back(
+        {.spec = &spec, .sequence = c.replies.reserve(), .request = encode(args), .slot = key_slot(args[1])});
+  }
   forward(c, c.replies.reserve(), spec, args, target, c.tracking && c.tracking->remembers());
-  // Until the end of this turn, the connection's next commands may join the job.
-  const Job* job = spec.scope == Scope::kEachKey && target.nowhere_whole ? jobs_.of_client(c.id) : nullptr;
-  c.routed.gathers = job != nullptr && procedures::may_lead(*job);
-  if (c.routed.gathers) c.hold(Hold::kNone);
+  if (spec.scope == Scope::kEachKey && target.nowhere_whole) begin_gathering(c);
 }
 
 void Router::forward(Connection& c, uint64_t sequence, const CommandSpec& spec, std::span<const std::string_view> args,
@@ -272,8 +289,16 @@ Job& Router::start(const Procedure& procedure, Connection& c, uint64_t sequence,
 }
 
 void Router::take_exec(Connection& c, std::unique_ptr<ExecJob> job, const Target& target, bool watches_elsewhere) {
+  if (c.routed.gathers) {
+    return jobs_.of_client(c.id)->followers.push_back({.spec = &commands::exec_command(),
+                                                       .sequence = c.replies.reserve(),
+                                                       .exec = std::move(job),
+                                                       .slot = target.slot.value_or(Slot()),
+                                                       .spans_primaries = target.spans_primaries});
+  }
   start_exec(with_state(watches_elsewhere ? procedures::exec_watched : procedures::exec, coordinator_), c,
              c.replies.reserve(), std::move(job), target, c.tracking && c.tracking->remembers());
+  if (target.spans_primaries && !watches_elsewhere) begin_gathering(c);
 }
 
 void Router::start_exec(const Procedure& procedure, Connection& c, uint64_t sequence, std::unique_ptr<ExecJob> exec,

@@ -33,10 +33,8 @@ class Router final : public Forwarder {
   // ---- Forwarder ----
   Way choose(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args, Target& target,
              bool queueing) override;
-  bool may_join(const Connection& c, const commands::CommandSpec& spec,
-                std::span<const std::string_view> args) const override {
-    return procedures::may_follow(*jobs_.of_client(c.id), spec, args);
-  }
+  bool may_join(const Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
+                const Target& target) const override;
   void take(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
             const Target& target) override;
   void take_exec(Connection& c, std::unique_ptr<ExecJob> job, const Target& target, bool watches_elsewhere) override;
@@ -78,6 +76,7 @@ class Router final : public Forwarder {
   void tell_sentinel_clients(const cluster::View& view);
   void forward(Connection& c, uint64_t sequence, const commands::CommandSpec& spec,
                std::span<const std::string_view> args, const Target& target, bool reads_count);
+  void begin_gathering(Connection& c);
   Job& start(const Procedure& procedure, Connection& c, uint64_t sequence, const commands::CommandSpec& spec,
              std::span<const std::string_view> args, Slot slot);
   void start_exec(const Procedure& procedure, Connection& c, uint64_t sequence, std::unique_ptr<ExecJob> exec,

@@ -130,6 +130,7 @@ class Bank(Background):
         self._rush_ports, self._rush_end = self._ports, 0.0
         ways = [Payment.by_multi, Payment.by_watch, Payment.by_script, Payment.by_undeclared_keys]
         self._jobs = [*((f"pay_{way.__name__}", functools.partial(self._pay, way), WRITER_PAUSE) for way in ways * 2),
+                      ("pay_in_a_pipeline", self._pay_in_a_pipeline, WRITER_PAUSE),
                       *((f"{type(each).__name__.lower()}_{each.size}", each.step, WRITER_PAUSE) for each in self._lists),
                       ("sum_by_multi", self._sum_by_multi, READER_PAUSE), ("sum_by_script", self._sum_by_script, READER_PAUSE)]
         self._declared = [ACCOUNTS, ACCOUNTS[:1]]
@@ -176,6 +177,17 @@ class Bank(Background):
         payment.answered_at = time.time()
         payment.story, payment.outcome = f"{way.__name__} at port {port}, {time.strftime('%T')}: {reply}", outcome_of(reply)
         return reply
+
+    def _pay_in_a_pipeline(self, teller: Teller, dice: random.Random) -> object:
+        """The router may commit these payments together. Each has its own outcome."""
+        payments = [self.ledger.begin(*dice.sample(ACCOUNTS, 2), dice.randint(1, 9999)) for _ in range(3)]
+        commands, port = [command for each in payments for command in (("MULTI",), *each.commands(), ("EXEC",))], teller.port
+        answered = teller.attempt(lambda client: tuple(client.pipeline(commands)))
+        replies = answered[4::5] if isinstance(answered, tuple) else [answered] * len(payments)
+        for payment, reply in zip(payments, replies, strict=True):
+            payment.answered_at = time.time()
+            payment.story, payment.outcome = f"a pipeline at port {port}, {time.strftime('%T')}: {reply}", outcome_of(reply)
+        return replies[-1]
 
     def _sum_by_multi(self, teller: Teller, _: random.Random) -> object:
         commands = [ledger.get(key) if key in ACCOUNTS else ("LLEN", key) for key in self.keys]

@@ -67,8 +67,11 @@ class Payment:
     def _receipt(self) -> Command:
         return "HINCRBY", receipts_of(self.source), self.number, 1
 
+    def commands(self) -> list[Command]:
+        return [add(self.source, -self.amount), self._receipt(), add(self.target, self.amount)]
+
     def by_multi(self, client: Connection) -> object:
-        return transaction(client, add(self.source, -self.amount), self._receipt(), add(self.target, self.amount))
+        return transaction(client, *self.commands())
 
     def by_watch(self, client: Connection) -> object:
         replies = client.pipeline([("WATCH", self.source, self.target), get(self.source), get(self.target)])

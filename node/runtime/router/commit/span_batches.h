@@ -15,6 +15,9 @@ class SpanBatches {
   // Larger batches would nearly always conflict with those of other workers.
   static constexpr size_t kMaxSlots = 192;
   static constexpr size_t kMaxBytes = size_t{64} << 10;
+  // For each command or transaction of a pipeline that runs in one job.
+  static constexpr size_t kMaxKeysOfFollower = 16;
+  static constexpr size_t kMaxBytesOfFollower = kMaxBytes / (Job::kMaxFollowers + 1);
 
   explicit SpanBatches(SpanGroups& groups) : groups_(groups) {}
 

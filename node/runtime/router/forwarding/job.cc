@@ -234,6 +234,11 @@ Connection* Job::take_client() {
   return c->closing() ? nullptr : c;
 }
 
+void Job::end_gathering() {
+  has_begun_ = true;
+  if (client->routed.gathers && client->held() == Hold::kNone) client->hold(Hold::kDrain);
+}
+
 bool Job::has_follower() {
   if (client == nullptr || client->closing()) followers.clear();
   return !followers.empty();
@@ -241,12 +246,15 @@ bool Job::has_follower() {
 
 void Job::take_follower() {
   if (!has_follower()) return void(take_client());  // the answer has closed the connection
-  spec = followers.front().spec;
-  request = std::move(followers.front().request);
-  sequence = followers.front().sequence;
+  Follower& next = followers.front();
+  spec = next.spec;
+  sequence = next.sequence;
+  request = std::move(next.request);
+  exec = std::move(next.exec);
+  slot = next.slot;
+  spans_primaries = next.spans_primaries;
   followers.pop_front();
-  args = decode(request);
-  slot = key_slot(args[1]);
+  if (!exec) args = decode(request);
   interruption.clear();
   renew_deadline();
 }

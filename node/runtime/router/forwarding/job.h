@@ -93,11 +93,17 @@ class Job {
   // Later commands of the client's pipeline that run in this job too. An answer makes the first one the job's command.
   struct Follower {
     const commands::CommandSpec* spec;
-    std::string request;
     uint64_t sequence;
+    std::string request = {};
+    std::unique_ptr<ExecJob> exec = {};
+    Slot slot;
+    bool spans_primaries = false;
   };
+  static constexpr size_t kMaxFollowers = 15;
   std::list<Follower> followers;
-  bool has_begun = false;  // so it takes no further ones
+  bool takes_followers() const { return !has_begun_ && followers.size() < kMaxFollowers; }
+  // A procedure that may have followers calls this first. The client's further commands then wait.
+  void end_gathering();
 
   // For a job that runs a command in place of a lane or a script. It has no `client`.
   struct Errand {
@@ -189,6 +195,7 @@ class Job {
   MemoryReservation memory_{MemoryUse::kRouter};
   Instant deadline_;
   Instant patient_until_ = Instant::max();
+  bool has_begun_ = false;
   bool waited_ = false;
   bool has_written_ = false;
   Counted counted_ = Counted::kNo;

@@ -163,26 +163,21 @@ bool can_be_joined(const commands::CommandSpec& spec, Words args) {
 }  // namespace
 
 bool may_lead(const Job& job) {
-  return can_be_joined(*job.spec, job.args) && job.client->is_plain() && job.client->user->unrestricted() &&
-         isolates_commands(job.worker) && !is_memory_tight();
+  return can_be_joined(*job.spec, job.args);
 }
 
 bool may_follow(const Job& job, const commands::CommandSpec& spec, Words args) {
-  constexpr size_t kMaxFollowers = 15;
-  constexpr size_t kMaxKeys = 16;
   const auto is_small = [](const commands::CommandSpec& command, Words words) {
-    return words.size() <= 1 + kMaxKeys * static_cast<size_t>(command.key_step) &&
-           resp::request_bytes(words) <= SpanBatches::kMaxBytes / (kMaxFollowers + 1);
+    return words.size() <= 1 + SpanBatches::kMaxKeysOfFollower * static_cast<size_t>(command.key_step) &&
+           resp::request_bytes(words) <= SpanBatches::kMaxBytesOfFollower;
   };
-  return !job.has_begun && job.followers.size() < kMaxFollowers && can_be_joined(spec, args) &&
+  return job.takes_followers() && can_be_joined(spec, args) &&
          spec.has(commands::kWrite) == job.spec->has(commands::kWrite) && is_small(spec, args) &&
          (!job.followers.empty() || is_small(*job.spec, job.args));
 }
 
 Steps each_key(Job& job, Coordinator& coordinator) {
-  Connection& c = *job.client;
-  job.has_begun = true;
-  if (c.routed.gathers && c.held() == Hold::kNone) c.hold(Hold::kDrain);
+  job.end_gathering();
   if (!job.followers.empty() && job.spec->has(commands::kWrite)) {
     co_await write_together(job, coordinator);
   } else if (!job.followers.empty()) {

@@ -183,6 +183,17 @@ Steps run_watched(Span& span, RemoteWatches& watches, bool& hold, const Span::Bo
   if (hold) co_await body(span);
 }
 
+// The command names all its slots, and no reply decides what it does.
+bool is_simple(const commands::QueuedCommand& q) {
+  return q.spec->plain || q.spec->spanning == commands::Spanning::kByKey;
+}
+
+std::string array_of(std::span<const std::string> replies) {
+  std::string array = fmt::format("*{}\r\n", replies.size());
+  for (const std::string& reply : replies) array += reply;
+  return array;
+}
+
 Steps exec_across(Job& job, Coordinator& coordinator, RemoteWatches watches) {
   const ExecJob& exec = *job.exec;
   job.worker.stats().commands[job.spec->id].cross_slot.add();
@@ -198,11 +209,8 @@ Steps exec_across(Job& job, Coordinator& coordinator, RemoteWatches watches) {
   bool watches_hold = true;
   const Span::Body body = [&](Span& its_span) { return run_queue(its_span, exec, replies); };
   const Span::Body watched = [&](Span& /*span*/) { return run_watched(span, watches, watches_hold, body); };
-  const auto is_short = [](const commands::QueuedCommand& q) {
-    return q.spec->plain || q.spec->spanning == commands::Spanning::kByKey;
-  };
   if (exec.watched.empty() && exec.queue.size() <= SpanBatches::kMaxSlots &&
-      std::ranges::all_of(exec.queue, is_short)) {
+      std::ranges::all_of(exec.queue, is_simple)) {
     co_await coordinator.batches.run(span, body);
   } else if (exec.watched.empty()) {
     co_await coordinator.groups.run(span, body);
@@ -213,9 +221,59 @@ Steps exec_across(Job& job, Coordinator& coordinator, RemoteWatches watches) {
   if (span.state() == Span::State::kFailed)
     co_return job.fail(span.was_refused() ? exec_abort(span.failure()) : span.failure());
   if (!watches_hold || !span.is_good()) co_return answer_watch_broken(job);
-  Call whole{.state = Call::State::kDone, .reply = fmt::format("*{}\r\n", count)};
-  for (const std::string& reply : replies) whole.reply += reply;
+  Call whole{.state = Call::State::kDone, .reply = array_of(replies)};
   co_await answer_transaction(job, whole);
+}
+
+Steps exec_one(Job& job, Coordinator& coordinator) {
+  if (job.spans_primaries && may_span_primaries(job.worker)) co_return co_await exec_across(job, coordinator, {});
+  std::optional<Call> call = call_of_transaction(job);
+  if (!call) co_return;
+  call->alone = selects(*job.exec);
+  if (call->alone) call->preface = encode({"UNWATCH"});
+  co_await job.at_owner(*call);
+  if (call->keys_apart && may_span_primaries(job.worker)) co_return co_await exec_across(job, coordinator, {});
+  co_await answer_transaction(job, *call);
+}
+
+bool can_be_joined(std::span<const commands::QueuedCommand> queue) {
+  size_t keys = 0;
+  size_t bytes = 0;
+  for (const commands::QueuedCommand& q : queue) {
+    if (!is_simple(q) || runs_here(*q.spec)) return false;
+    keys += q.spec->plain ? 1 : q.args.size() - 1;
+    for (const std::string& word : q.args) bytes += word.size();
+  }
+  return keys <= SpanBatches::kMaxKeysOfFollower && bytes <= SpanBatches::kMaxBytesOfFollower;
+}
+
+struct PipelinedTransaction {
+  const ExecJob* exec;
+  std::vector<std::string> replies = std::vector<std::string>(exec->queue.size());
+};
+
+Steps run_queues(Span& span, std::span<PipelinedTransaction> transactions) {
+  for (PipelinedTransaction& each : transactions) co_await run_queue(span, *each.exec, each.replies);
+}
+
+// It answers all transactions or none.
+Steps exec_together(Job& job, Coordinator& coordinator) {
+  std::vector<PipelinedTransaction> transactions{{job.exec.get()}};
+  for (const Job::Follower& follower : job.followers) transactions.push_back({follower.exec.get()});
+  Span span(job, coordinator.fibers);
+  span.is_shortcut = true;
+  for (const PipelinedTransaction& each : transactions) {
+    for (const commands::QueuedCommand& q : each.exec->queue) span.need(*q.spec, views_of(q));
+  }
+  const Span::Body body = [&transactions](Span& its_span) { return run_queues(its_span, transactions); };
+  co_await coordinator.batches.run(span, body);
+  if (!span.is_good() && !span.is_uncertain()) co_return;
+  metrics::WorkerStats& stats = job.worker.stats();
+  stats.commands[job.spec->id].cross_slot.add(transactions.size());
+  stats.router_spans.add(transactions.size());
+  if (span.is_good()) stats.transaction_commits.add(transactions.size() - 1);
+  for (const PipelinedTransaction& each : transactions)
+    span.is_good() ? job.answer(array_of(each.replies)) : job.fail(span.failure());
 }
 
 }  // namespace
@@ -237,15 +295,18 @@ Steps watch(Job& job, Coordinator& coordinator) {
   job.answer("+OK\r\n");
 }
 
+bool may_lead(const ExecJob& exec) {
+  return exec.watched.empty() && !exec.watch && can_be_joined(exec.queue);
+}
+
+bool may_follow(const Job& job, const commands::Transaction& transaction) {
+  return job.takes_followers() && !transaction.poisoned && can_be_joined(transaction.queue);
+}
+
 Steps exec(Job& job, Coordinator& coordinator) {
-  if (job.spans_primaries && may_span_primaries(job.worker)) co_return co_await exec_across(job, coordinator, {});
-  std::optional<Call> call = call_of_transaction(job);
-  if (!call) co_return;
-  call->alone = selects(*job.exec);
-  if (call->alone) call->preface = encode({"UNWATCH"});
-  co_await job.at_owner(*call);
-  if (call->keys_apart && may_span_primaries(job.worker)) co_return co_await exec_across(job, coordinator, {});
-  co_await answer_transaction(job, *call);
+  job.end_gathering();
+  if (!job.followers.empty()) co_await exec_together(job, coordinator);
+  while (job.client != nullptr) co_await exec_one(job, coordinator);
 }
 
 Steps exec_watched(Job& job, Coordinator& coordinator) {

@@ -29,5 +29,8 @@ Steps blocking_across(Job& job, Coordinator& coordinator);
 Steps watch(Job& job, Coordinator& coordinator);
 Steps exec(Job& job, Coordinator& coordinator);
 Steps exec_watched(Job& job, Coordinator& coordinator);
+// Whether exec() can run further transactions of its pipeline, and this one among them.
+bool may_lead(const ExecJob& exec);
+bool may_follow(const Job& job, const commands::Transaction& transaction);
 
 }  // namespace guccho::runtime::procedures

@@ -28,8 +28,9 @@ class Forwarder {
   virtual Way choose(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
                      Target& target, bool queueing) = 0;
   // In place of choose() while Routed::gathers holds. False: the command waits until nothing is outstanding.
-  virtual bool may_join(const Connection& c, const commands::CommandSpec& spec,
-                        std::span<const std::string_view> args) const = 0;
+  // `target` is that of the queue for EXEC.
+  virtual bool may_join(const Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
+                        const Target& target) const = 0;
   // Takes a command over and reserves its place in the reply order.
   virtual void take(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
                     const Target& target) = 0;

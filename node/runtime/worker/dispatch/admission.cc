@@ -236,9 +236,11 @@ struct Way : Check {
       c.hold(Hold::kDrain);
       return Admitted::kWaits;
     };
-    if (c.routed.gathers) {
-      d.plan.forward = uses_.router->may_join(c, spec, d.args);
-      return d.plan.forward ? Admitted::kPassed : wait_for_outstanding();
+    if (c.routed.gathers && !d.queueing) {
+      if (d.runs_queue) d.plan = uses_.transactions.plan_exec(c);
+      if (!uses_.router->may_join(c, spec, d.args, d.plan.target)) return wait_for_outstanding();
+      d.plan.forward = spec.role != Role::kMulti;
+      return Admitted::kPassed;
     }
     const bool barrier = spec.where != Where::kOwner || (spec.flags & (commands::kBlocking | commands::kPubsub)) != 0;
     if (c.has_outstanding() && (d.about_transaction || (barrier && !d.queueing))) return wait_for_outstanding();
