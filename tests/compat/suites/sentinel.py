@@ -86,7 +86,8 @@ def play(commands, arrange):
             log_in_always(server)
             open_pages(server, cleanup.callback)
         cleanup.callback(cluster.remove)
-        environment = {"REDIS_PORT": "0", "REDIS_PASSWORD": PASSWORD, **arrange(cluster.start().form(), cleanup)}
+        environment = {"REDIS_PORT": "0", "REDIS_PASSWORD": PASSWORD, "SENTINEL_HOST": "127.0.0.1",
+                       **arrange(cluster.start().form(), cleanup)}
         try:
             for name, command in commands.items():
                 running[f"{name} {arrange.__name__}"] = Program([*command, name], environment)

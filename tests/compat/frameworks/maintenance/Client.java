@@ -19,6 +19,7 @@ import redis.clients.jedis.exceptions.JedisException;
 public class Client {
   static final int PORT = Integer.parseInt(System.getenv("REDIS_PORT"));
   static final String SENTINELS = System.getenv("SENTINEL_PORTS");
+  static final String SENTINEL_HOST = System.getenv("SENTINEL_HOST");
   static final String PASSWORD = System.getenv("REDIS_PASSWORD");
   static final String SENTINEL_PASSWORD = System.getenv("SENTINEL_PASSWORD");
   static String name;
@@ -31,7 +32,7 @@ public class Client {
   static RedisURI sentinelUri() {
     var uri = RedisURI.builder().withSentinelMasterId("mymaster").withPassword(PASSWORD.toCharArray());
     for (var port : SENTINELS.split(" ")) {
-      var sentinel = RedisURI.Builder.redis("127.0.0.1", Integer.parseInt(port));
+      var sentinel = RedisURI.Builder.redis(SENTINEL_HOST, Integer.parseInt(port));
       if (SENTINEL_PASSWORD != null) sentinel.withPassword(SENTINEL_PASSWORD.toCharArray());
       uri.withSentinel(sentinel.build());
     }
@@ -43,7 +44,7 @@ public class Client {
     pool.setTestOnBorrow(true);
     if (SENTINELS == null) return RedisClient.builder().hostAndPort("127.0.0.1", PORT).poolConfig(pool).build();
     var sentinels = new HashSet<HostAndPort>();
-    for (var port : SENTINELS.split(" ")) sentinels.add(new HostAndPort("127.0.0.1", Integer.parseInt(port)));
+    for (var port : SENTINELS.split(" ")) sentinels.add(new HostAndPort(SENTINEL_HOST, Integer.parseInt(port)));
     return RedisSentinelClient.builder().masterName("mymaster").sentinels(sentinels).poolConfig(pool)
         .clientConfig(DefaultJedisClientConfig.builder().password(PASSWORD).build())
         .sentinelClientConfig(DefaultJedisClientConfig.builder().password(SENTINEL_PASSWORD).build()).build();

@@ -8,7 +8,7 @@ const port = Number(process.env.REDIS_PORT);
 
 async function connect(role = "master") {
   const { SENTINEL_PORTS: ports, REDIS_PASSWORD: password, SENTINEL_PASSWORD: sentinelPassword } = process.env;
-  const sentinels = ports?.split(" ").map((each) => ({ host: "127.0.0.1", port: Number(each) }));
+  const sentinels = ports?.split(" ").map((each) => ({ host: process.env.SENTINEL_HOST, port: Number(each) }));
   if (sentinels) return new Redis({ sentinels, name: "mymaster", role, password, sentinelPassword }).on("error", () => {});
   if (name === "ioredis") return new Redis(port, "127.0.0.1");
   // Without a listener for "error", a closed connection ends the process.

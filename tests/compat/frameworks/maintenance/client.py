@@ -13,7 +13,8 @@ NAME, PORT = sys.argv[1], int(os.environ["REDIS_PORT"])
 
 def connect(role="master"):
     if ports := os.environ.get("SENTINEL_PORTS"):
-        sentinel = redis.Sentinel([("127.0.0.1", int(port)) for port in ports.split()], password=os.environ["REDIS_PASSWORD"],
+        host = os.environ["SENTINEL_HOST"]
+        sentinel = redis.Sentinel([(host, int(port)) for port in ports.split()], password=os.environ["REDIS_PASSWORD"],
                                   sentinel_kwargs={"password": os.environ.get("SENTINEL_PASSWORD")})
         return sentinel.master_for("mymaster") if role == "master" else sentinel.slave_for("mymaster")
     if NAME == "redis-py-from_url":

@@ -18,7 +18,7 @@ func connect() *redis.Client {
 func connectTo(replica bool) *redis.Client {
 	var sentinels []string
 	for _, port := range strings.Fields(os.Getenv("SENTINEL_PORTS")) {
-		sentinels = append(sentinels, "127.0.0.1:"+port)
+		sentinels = append(sentinels, os.Getenv("SENTINEL_HOST")+":"+port)
 	}
 	if sentinels != nil {
 		return redis.NewFailoverClient(&redis.FailoverOptions{MasterName: "mymaster", SentinelAddrs: sentinels, ReplicaOnly: replica,

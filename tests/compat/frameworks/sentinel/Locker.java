@@ -8,7 +8,8 @@ public class Locker {
     var config = new Config();
     var sentinels = config.useSentinelServers().setMasterName("mymaster").setPassword(System.getenv("REDIS_PASSWORD"))
         .setSentinelPassword(System.getenv("SENTINEL_PASSWORD"));
-    for (var port : System.getenv("SENTINEL_PORTS").split(" ")) sentinels.addSentinelAddress("redis://127.0.0.1:" + port);
+    var host = System.getenv("SENTINEL_HOST");
+    for (var port : System.getenv("SENTINEL_PORTS").split(" ")) sentinels.addSentinelAddress("redis://" + host + ":" + port);
     var client = Redisson.create(config);
     var topic = client.getTopic("redisson");
     topic.addListener(String.class, (channel, message) -> System.out.println("heard"));

@@ -4,7 +4,8 @@
 require 'Predis/autoload.php';
 
 $login = getenv('SENTINEL_PASSWORD') ? '?password=' . getenv('SENTINEL_PASSWORD') : '';
-$sentinels = array_map(fn ($port) => "tcp://127.0.0.1:$port$login", explode(' ', getenv('SENTINEL_PORTS')));
+$host = getenv('SENTINEL_HOST');
+$sentinels = array_map(fn ($port) => "tcp://$host:$port$login", explode(' ', getenv('SENTINEL_PORTS')));
 $options = ['replication' => 'sentinel', 'service' => 'mymaster', 'parameters' => ['password' => getenv('REDIS_PASSWORD')]];
 for (;; usleep(300000)) {
     try {
