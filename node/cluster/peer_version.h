@@ -30,6 +30,7 @@ struct PeerVersion {
   bool knows_healing() const { return dialect >= bus::OwnHeader::kHealingVersion; }
   bool knows_histories() const { return dialect >= bus::OwnHeader::kHistoryVersion; }
   bool knows_health_notes() const { return knows_histories(); }
+  bool lacks_hybrid_search() const { return is_known() && release.major == 0 && release.minor < 5; }
   bool lacks_healing() const { return is_known() && !knows_healing(); }
   // A silent member does not count: its silence must not switch the confirmation of claims off.
   bool lacks_claims() const { return is_known() && !knows_claims(); }

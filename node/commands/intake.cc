@@ -12,6 +12,8 @@ IntakeMark Intake::mark() const {
 
 void Intake::set_mark(const IntakeMark& mark) {
   const std::lock_guard lock(mutex_);
+  // A takeover asks one run to end, and not the next one.
+  if (mark.run != mark_.run) end_asked_.store({});
   mark_ = mark;
   state_.store(mark.state);
   run_.store(mark.run);

@@ -96,10 +96,17 @@ struct WatchedKey {
   friend auto operator<=>(const WatchedKey&, const WatchedKey&) = default;
 };
 
+// An FT command of a transaction. It needs all shards, so it runs after the commit.
+struct QueuedSearch {
+  QueuedCommand command;
+  size_t place = 0;  // how many of the other commands precede it
+};
+
 struct Transaction {
   bool active = false;    // between MULTI and EXEC or DISCARD
   bool poisoned = false;  // a command was refused while queueing: EXEC answers EXECABORT
   std::vector<QueuedCommand> queue;
+  std::vector<QueuedSearch> searches;
   size_t queued_bytes = 0;
   uint32_t flags_of_any = 0;  // of the queued commands, with those that a script's head adds
   uint32_t flags_of_all = ~uint32_t{0};

@@ -95,6 +95,7 @@ enum class SearchAction : uint8_t {
   kCreate,
   kAlter,
   kDrop,
+  kDropWithDocuments,
   kAddAlias,
   kUpdateAlias,
   kDeleteAlias,
@@ -103,6 +104,7 @@ enum class SearchAction : uint8_t {
   kListTags,
   kSearch,
   kAggregate,
+  kHybrid,
   kReadCursor,
   kDeleteCursor,
 };

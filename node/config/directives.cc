@@ -253,6 +253,10 @@ constexpr Directive kDirectives[] = {
                                     "milliseconds after which a query without TIMEOUT fails"),
     number<&Config::search_default_dialect>("search-default-dialect", kPlain, 1, 4,
                                             "the dialect of a query without DIALECT"),
+    number<&Config::search_max_results>("search-max-results", kPlain, 1, INT32_MAX,
+                                        "FT.SEARCH fails if it finds more hits up to the end of its page"),
+    memory<&Config::search_max_document_text>("search-max-document-text", kPlain, 1 << 10, 16 << 20,
+                                              "an index takes so much of a document's texts and tags"),
     unused("enable-module-command", Kind::kEnum, "no", "there are no modules", "no, yes, local", kImmutable),
     unused("locale-collate", Kind::kString, "", "SORT compares by LC_COLLATE of the environment"),
 

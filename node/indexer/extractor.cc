@@ -5,7 +5,10 @@
 
 #include <cmath>
 
+#include "node/indexer/growth.h"
+#include "node/indexer/text_limit.h"
 #include "node/search/schema/arguments.h"
+#include "node/search/text/tokenizer.h"
 #include "node/search/vectors/elements.h"
 #include "node/types/json/document.h"
 
@@ -13,6 +16,12 @@ namespace guccho::indexer {
 namespace {
 
 using search::FieldType;
+
+constexpr size_t kMaxValues = size_t{1} << 17;  // of one field
+
+size_t size_of(const search::FieldValues& values) {
+  return values.texts.size() + values.numbers.size();
+}
 
 std::unexpected<Error> unsuitable(const search::Field& field) {
   return fail(fmt::format("Invalid value for the field `{}`", search::excerpt(field.name)));
@@ -34,26 +43,38 @@ Status Extractor::read(store::Keyspace& keyspace, const store::KeyRef& key, stor
     values.numbers.clear();
   }
   converted_.clear();
+  vectors_.clear();
   next_field_expiry_.reset();
   bytes_ = key.bytes.size();
   document_.key = key.bytes;
   document_.slot = key.slot;
   document_.expires_at = entry.expiry().value_or(UnixMillis::max());
   document_.score = definition_.score;
-  Status done;
-  if (definition_.key_type == search::KeyType::kJson) {
-    done = read_json(json::root_of(entry));
-  } else {
-    store::HashValue hash(keyspace, key, &entry);
-    hash.hide_expired(now);
-    done = read_hash(hash);
+  if (definition_.key_type == search::KeyType::kJson) return read_json(json::root_of(entry));
+  store::HashValue hash(keyspace, key, &entry);
+  hash.hide_expired(now);
+  return read_hash(hash);
+}
+
+bool Extractor::limit_text(size_t max_bytes) {
+  const size_t cut = bytes_ > max_bytes ? cut_texts(definition_, document_, max_bytes) : 0;
+  bytes_ -= cut;
+  return cut != 0;
+}
+
+size_t Extractor::estimate_growth() const {
+  size_t bytes = indexer::estimate_growth(definition_, document_);
+  for (const auto& [field, value] : vectors_) {
+    const search::VectorOptions& options = definition_.fields[field].vector;
+    bytes += growth_of_vector(options) + search::vector_bytes(options);
   }
-  return bytes_ <= kMostBytes ? done : fail(fmt::format("The indexed values have more than {} bytes", kMostBytes));
+  return bytes;
 }
 
 void Extractor::free_buffers() {
   for (search::FieldValues& values : document_.fields) values = {};
   converted_.clear();
+  vectors_ = decltype(vectors_)();
   paths_.free_matches();
 }
 
@@ -72,7 +93,7 @@ Status Extractor::read_hash(const store::HashValue& hash) {
     has_values = true;
     if (field.type != FieldType::kNumeric) {
       document_.fields[i].texts.push_back(*text);
-    } else if (const std::optional<double> number = search::to_real(*text)) {
+    } else if (const std::optional<double> number = search::to_real(search::without_outer_space(*text))) {
       document_.fields[i].numbers.push_back(*number);
     } else {
       return unsuitable(field);
@@ -103,7 +124,9 @@ Status Extractor::read_json(json::Value root) {
     const auto matches = paths_.find(root, field.identifier);
     if (!matches) return std::unexpected(matches.error());
     for (const json::Value match : *matches) {
-      if (!add_match(field, match, document_.fields[i])) return unsuitable(field);
+      if (!add_match(i, match)) return unsuitable(field);
+      if (size_of(document_.fields[i]) > kMaxValues)
+        return fail(fmt::format("The field `{}` has more than {} values", search::excerpt(field.name), kMaxValues));
     }
   }
   if (definition_.score_field.empty()) return {};
@@ -112,11 +135,18 @@ Status Extractor::read_json(json::Value root) {
   return {};
 }
 
-bool Extractor::add_match(const search::Field& field, json::Value value, search::FieldValues& out) {
-  if (value.kind() != json::Kind::kArray) return add_scalar(field.type, value, out);
-  if (field.type == FieldType::kVector) return add_vector(field.vector, value, out);
+bool Extractor::add_match(size_t field, json::Value value) {
+  const search::Field& schema = definition_.fields[field];
+  search::FieldValues& out = document_.fields[field];
+  if (value.kind() != json::Kind::kArray) return add_scalar(schema.type, value, out);
+  if (schema.type == FieldType::kVector) {
+    vectors_.emplace_back(field, value);
+    bytes_ += search::vector_bytes(schema.vector);
+    return value.count() == schema.vector.dimensions;
+  }
   for (const json::Element item : value.children()) {
-    if (!add_scalar(field.type, item.value, out)) return false;
+    if (size_of(out) > kMaxValues) break;
+    if (!add_scalar(schema.type, item.value, out)) return false;
   }
   return true;
 }
@@ -132,18 +162,21 @@ bool Extractor::add_scalar(FieldType type, json::Value value, search::FieldValue
   } else if (value.kind() != json::Kind::kNull) {
     return false;
   }
-  return bytes_ <= kMostBytes;
+  return true;
 }
 
-bool Extractor::add_vector(const search::VectorOptions& options, json::Value value, search::FieldValues& out) {
-  if (value.count() != options.dimensions) return false;
-  std::string& vector = converted_.emplace_front();
-  vector.reserve(search::vector_bytes(options));
-  for (const json::Element item : value.children()) {
-    if (!item.value.is_number() || !search::append_element(options.type, item.value.real(), vector)) return false;
+Status Extractor::convert_vectors() {
+  for (const auto& [field, value] : vectors_) {
+    const search::VectorOptions& options = definition_.fields[field].vector;
+    std::string& vector = converted_.emplace_front();
+    vector.reserve(search::vector_bytes(options));
+    for (const json::Element item : value.children()) {
+      if (!item.value.is_number() || !search::append_element(options.type, item.value.real(), vector))
+        return unsuitable(definition_.fields[field]);
+    }
+    document_.fields[field].texts.emplace_back(vector);
   }
-  bytes_ += out.texts.emplace_back(vector).size();
-  return bytes_ <= kMostBytes;
+  return {};
 }
 
 }  // namespace guccho::indexer

@@ -11,14 +11,17 @@ namespace guccho::indexer {
 
 class Extractor {
  public:
-  // A worker indexes a document in one piece, so this bounds its pause.
-  static constexpr size_t kMostBytes = size_t{1} << 20;
-
   explicit Extractor(const search::Definition& definition);
 
   bool takes(const store::Entry& entry) const;
   // One value of the wrong type keeps the whole document out, as in Redis.
   Status read(store::Keyspace& keyspace, const store::KeyRef& key, store::Entry& entry, UnixMillis now);
+  // A worker indexes a document in one piece, so this bounds its pause. Returns whether texts or tags were cut.
+  bool limit_text(size_t max_bytes);
+  // The memory that indexing the document takes, with that of convert_vectors().
+  size_t estimate_growth() const;
+  // Adds the vectors of a JSON document.
+  Status convert_vectors();
 
   // These describe the last key that was read, until the keyspace changes.
   const search::Document& document() const { return document_; }
@@ -32,15 +35,15 @@ class Extractor {
   std::optional<std::string_view> hash_field(const store::HashValue& hash, std::string_view name);
   Status read_json(json::Value root);
   // These return false for a value of the wrong type.
-  bool add_match(const search::Field& field, json::Value value, search::FieldValues& out);
+  bool add_match(size_t field, json::Value value);
   bool add_scalar(search::FieldType type, json::Value value, search::FieldValues& out);
-  bool add_vector(const search::VectorOptions& options, json::Value value, search::FieldValues& out);
   void set_score(std::optional<double> score);
 
   const search::Definition& definition_;
   JsonPaths paths_;
   search::Document document_;
-  std::forward_list<std::string> converted_;  // values that the keyspace holds in another form
+  std::forward_list<std::string> converted_;             // values that the keyspace holds in another form
+  std::vector<std::pair<size_t, json::Value>> vectors_;  // with their fields, before convert_vectors()
   size_t bytes_ = 0;
   std::optional<UnixMillis> next_field_expiry_;
 };

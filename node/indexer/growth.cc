@@ -1,9 +1,8 @@
 // A bitmap of hashes counts the distinct words.
 #include "node/indexer/growth.h"
 
-#include <algorithm>
-
-#include "node/search/text/word_parts.h"
+#include "node/search/text/tokenizer.h"
+#include "node/search/vectors/elements.h"
 #include "node/store/key.h"
 
 namespace guccho::indexer {
@@ -13,31 +12,29 @@ constexpr size_t kBytesPerTerm = 240;
 constexpr size_t kBytesPerValue = 32;
 constexpr size_t kHashBits = size_t{1} << 21;
 
-bool ends_word(unsigned char byte) {
-  const int letter = byte | 0x20;
-  return byte < 0x80 && byte != '_' && (letter < 'a' || letter > 'z') && (byte < '0' || byte > '9');
-}
-
 }  // namespace
 
-size_t estimate_growth(const search::Document& document) {
+size_t growth_of_vector(const search::VectorOptions& options) {
+  constexpr size_t kBytesPerLink = 16;
+  return kBytesPerTerm + 2 * search::vector_bytes(options) + options.m * kBytesPerLink;
+}
+
+size_t estimate_growth(const search::Definition& definition, const search::Document& document) {
   std::vector<bool> seen(kHashBits);
   size_t bytes = 0;
-  const auto add_word = [&](std::string_view word) {
-    const size_t bit = store::hash_bytes(word) % kHashBits;
-    bytes += seen[bit] ? kBytesPerValue : kBytesPerTerm;
-    seen[bit] = true;
-  };
-  for (const search::FieldValues& values : document.fields) {
+  for (size_t i = 0; i < document.fields.size(); ++i) {
+    const search::FieldValues& values = document.fields[i];
+    if (definition.fields[i].type == search::FieldType::kVector) {
+      bytes += values.texts.size() * growth_of_vector(definition.fields[i].vector);
+      continue;
+    }
     bytes += values.numbers.size() * kBytesPerValue + values.texts.size() * kBytesPerTerm;
-    for (std::string_view rest : values.texts) {
-      bytes += 2 * rest.size();
-      while (!rest.empty()) {
-        const std::string_view word(rest.begin(), std::ranges::find_if(rest, ends_word));
-        rest.remove_prefix(std::min(rest.size(), word.size() + 1));
-        if (word.empty()) continue;
-        add_word(word);
-        for (const std::string& part : search::plain_parts(word)) add_word(part);
+    for (const std::string_view text : values.texts) {
+      bytes += 2 * text.size();
+      for (search::Tokenizer tokens(text, definition.accents()); const search::Token* token = tokens.next();) {
+        const size_t bit = store::hash_bytes(token->text) % kHashBits;
+        bytes += seen[bit] ? kBytesPerValue : kBytesPerTerm;
+        seen[bit] = true;
       }
     }
   }

@@ -6,6 +6,7 @@
 namespace guccho::indexer {
 
 // It takes each distinct word of the document for a new term.
-size_t estimate_growth(const search::Document& document);
+size_t estimate_growth(const search::Definition& definition, const search::Document& document);
+size_t growth_of_vector(const search::VectorOptions& options);
 
 }  // namespace guccho::indexer

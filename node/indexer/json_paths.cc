@@ -23,7 +23,14 @@ Status check_paths(const search::Definition& definition) {
   return {};
 }
 
+// Redis reads `$name` as `$.name`. A member that has the dollar sign in its name comes first.
 Result<std::span<const json::Value>> JsonPaths::find(json::Value root, std::string_view path) {
+  Result<std::span<const json::Value>> matches = evaluate(root, path);
+  const bool lacks_dot = path.size() > 1 && path[0] == '$' && path[1] != '.' && path[1] != '[';
+  return lacks_dot && matches && matches->empty() ? evaluate(root, fmt::format("$.{}", path.substr(1))) : matches;
+}
+
+Result<std::span<const json::Value>> JsonPaths::evaluate(json::Value root, std::string_view path) {
   auto known = parsed_.find(path);
   if (known == parsed_.end()) {
     known = parsed_.try_emplace(std::string(path)).first;

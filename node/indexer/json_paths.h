@@ -18,6 +18,7 @@ class JsonPaths final : private json::MatchSink {
   void free_matches() { matches_ = std::vector<json::Value>(); }
 
  private:
+  Result<std::span<const json::Value>> evaluate(json::Value root, std::string_view path);
   bool add(json::Value value, json::Location location) override;
 
   std::map<std::string, std::optional<json::Path>, std::less<>> parsed_;  // each path refers to its key

@@ -1,9 +1,10 @@
 // Updates of single keys, and the sweep of all documents.
 #include "node/indexer/live_index.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 
-#include "node/indexer/growth.h"
 #include "node/search/schema/arguments.h"
 
 namespace guccho::indexer {
@@ -45,19 +46,25 @@ size_t LiveIndex::update(const store::KeyRef& key, const Turn& turn, LargeDocume
     return kLookupCost;
   }
   Status indexed = extractor_.read(keyspace_, key, *entry, turn.now);
+  const bool is_cut = indexed && extractor_.limit_text(turn.max_text_bytes);
   const size_t bytes = extractor_.bytes();
-  if (indexed && bytes >= kLargeDocumentBytes && !large.reserve(key, estimate_growth(extractor_.document()), turn)) {
+  if (indexed && bytes >= kLargeDocumentBytes && !large.reserve(key, extractor_.estimate_growth(), turn)) {
     extractor_.free_buffers();
     return kPutCost + bytes;
   }
   set_field_expiry(key.bytes, std::nullopt);
+  if (indexed) indexed = extractor_.convert_vectors();
   if (indexed) indexed = index_.put(extractor_.document());
   if (indexed) {
     set_field_expiry(key.bytes, extractor_.next_field_expiry());
   } else {
     index_.remove(key.bytes);
+  }
+  if (!indexed || is_cut) {
     ++failures_;
-    last_error_ = indexed.error().text;
+    last_error_ = indexed ? fmt::format("Only {} bytes of the texts and tags are indexed; see search-max-document-text",
+                                        turn.max_text_bytes)
+                          : indexed.error().text;
     last_error_key_ = search::excerpt(key.bytes);
   }
   if (bytes >= kMostKeptBytes || !indexed) extractor_.free_buffers();

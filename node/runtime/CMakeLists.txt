@@ -45,6 +45,7 @@ guccho_library(guccho_runtime
           router/transactions/split.cc
           router/pubsub/procedures.cc router/pubsub/relay.cc router/pubsub/remote_redirects.cc
           router/pubsub/remote_tracking.cc
+          router/search/client_library.cc router/search/on_exec.cc router/search/own_shard.cc
           router/search/cluster_catalog.cc router/search/on_indexes.cc router/search/on_queries.cc router/search/procedures.cc
           router/search/search_job.cc
           router/choice.cc router/router.cc

@@ -48,6 +48,32 @@ class LastRelease(TransferCase):
             for server in cluster.servers:
                 wait_found(server, "tea")
 
+    def test_a_half_upgraded_cluster_finds_no_less_and_a_restart_brings_the_new_analysis(self):
+        cluster = self.cluster(2, 0, kinds=[released_kind()] * 2, cluster_node_timeout=15000)
+        first, second = cluster.servers
+        first.call("FT.CREATE", "i", "SCHEMA", "t", "TEXT")
+        for server, key in ((first, "b"), (second, "a")):
+            server.call("HSET", key, "t", "আমি গান গাই। “hello world” l’utilisateur 文件系统 Straße 5€")
+        queries = ['"গান গাই।"', '"গান গাই"', "গাই", "“hello", '"hello world"', "l’util*", "utilis*", "文件系统", "文件*", "*件系*", "文件",
+                   "straße", "5€", "%straßa%", "w'l’*r'"]
+
+        def counts(server):
+            return [until(lambda query=query: server.call("FT.SEARCH", "i", query, "WITHSCORES", "DIALECT", 2), 30, "it answers")[0]
+                    for query in queries]
+
+        before = counts(first)
+        for upgraded in cluster.servers:
+            upgraded.call("SAVE")
+            upgraded.terminate()
+            upgraded.kind = GUCCHO
+            upgraded.start()
+            cluster.wait_healthy()
+            for server in cluster.servers:
+                self.assertEqual([query for query, old, new in zip(queries, before, counts(server), strict=True) if new < old], [])
+            if upgraded is first:
+                self.assertIn("0.5.0", str(first.ask("FT.CREATE", "j", "FOLDACCENTS", "SCHEMA", "t", "TEXT")))
+        self.assertEqual((min(before), counts(first)), (0, [2] * len(queries)))
+
     def test_the_last_release_restores_a_backup_of_this_build(self):
         class Released(Program):
             executable = last_release.program("guccho")

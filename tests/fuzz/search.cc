@@ -1,4 +1,4 @@
-// Definitions, FT.SEARCH and FT.AGGREGATE. An input has one argument on each line, and the first names the command.
+// Definitions and the three query commands. An input has one argument on each line, and the first names the command.
 // A definition survives its canonical form, and the reply to a search does not depend on the number of workers.
 #include <algorithm>
 
@@ -98,16 +98,20 @@ std::optional<std::string> merged_reply(const search::Request& request, std::vec
 }
 
 // It also merges partial results with one byte changed, which may fail but must not crash.
-std::optional<std::string> search_reply(const search::Request& request, const SampleIndexes& indexes, size_t damage) {
+std::optional<std::string> search_reply(std::span<const search::RequestPtr> sides, const SampleIndexes& indexes,
+                                        size_t damage) {
+  const search::Request& request = *sides.front();
   search::Statistics statistics;
   for (const auto& index : indexes) {
     if (!add_statistics(*index, request.query(), statistics)) return std::nullopt;
   }
   std::vector<std::string> partials;
-  for (const auto& index : indexes) {
-    std::optional<std::string> partial = search_partial(*index, request, statistics);
-    if (!partial) return std::nullopt;
-    partials.push_back(std::move(*partial));
+  for (const search::RequestPtr& side : sides) {
+    for (const auto& index : indexes) {
+      std::optional<std::string> partial = search_partial(*index, *side, statistics);
+      if (!partial) return std::nullopt;
+      partials.push_back(std::move(*partial));
+    }
   }
   std::vector<std::string> damaged = partials;
   damaged[0][(damage >> 8) % damaged[0].size()] = static_cast<char>(damage);
@@ -134,11 +138,16 @@ bool search_query(std::string_view input) {
   const std::vector<std::string_view> lines = search_arguments(input, '\n');
   const search::Args args = search::Args(lines).subspan(1);
   if (input.starts_with('C')) return search_definition(args);
-  const auto request = (input.starts_with('A') ? search::parse_aggregate : search::parse_search)(definition, args, 2);
+  const bool is_hybrid = input.starts_with('H');
+  const auto request =
+      is_hybrid ? search::parse_hybrid(*definition, args, search::HybridSide::kText)
+                : (input.starts_with('A') ? search::parse_aggregate : search::parse_search)(definition, args, 2);
   if (!request) return false;
+  std::vector<search::RequestPtr> sides{*request};
+  if (is_hybrid) sides.push_back(search::parse_hybrid(*definition, args, search::HybridSide::kVector).value());
   const size_t damage = std::hash<std::string_view>()(input);
-  const std::optional<std::string> reply = search_reply(**request, one, damage);
-  const std::optional<std::string> divided = search_reply(**request, two, damage);
+  const std::optional<std::string> reply = search_reply(sides, one, damage);
+  const std::optional<std::string> divided = search_reply(sides, two, damage);
   require(!reply || !divided || reply == divided);
   return reply.has_value();
 }
@@ -156,6 +165,8 @@ std::vector<std::string> search_query_seeds() {
       "S\n@n:[(-3 $k] @g:[13 52 99 km]|ismissing(@c)|@n!=1" + lines(" PARAMS 2 k 2 SORTBY c DESC WITHSORTKEYS"),
       "S\n@n<2=>[KNN 2 @v $v EF_RUNTIME 5 AS d]" + lines(" PARAMS 2 v AA SORTBY t RETURN 4 d n AS m LIMIT 1 2"),
       "S\n@v:[VECTOR_RANGE 1 $v]=>{$yield_distance_as:d}|a\\-b" + lines(" PARAMS 2 v AB SORTBY d FILTER n 0 inf"),
+      lines("H SEARCH red|cat VSIM @v $v KNN 2 K 3 FILTER @n<9 COMBINE LINEAR 2 WINDOW 2 LOAD 1 @t PARAMS 2 v AA"),
+      "S\n“red” 猫の本* w'l’é?' %ｶﾞ€%" + lines(" HIGHLIGHT"),
       lines("A * LOAD 2 @t @n GROUPBY 1 @c REDUCE SUM 1 @n AS s REDUCE TOLIST 1 @t SORTBY 2 @s DESC MAX 3"),
       lines("A red ADDSCORES LOAD 2 t n APPLY upper(substr(@t,1,@n^2)) AS u FILTER @n>0||!exists(@u) LIMIT 0 2"),
   };

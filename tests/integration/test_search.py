@@ -130,22 +130,22 @@ class OnOneNode(Case):
         until(lambda: node.info()["search_cursors"] == "1", 10, "the cursor is freed")
         self.assertEqual(node.call("FT.CURSOR", "READ", "other", cursors[1])[1], cursors[1])
 
-    def test_pasted_text_is_found_and_highlighted_unless_the_query_is_verbatim(self):
+    def test_pasted_text_is_found_and_highlighted(self):
         node = self.indexed()
         node.call("FT.ALTER", "i", "SCHEMA", "ADD", "t", "TEXT")
         node.call("HSET", "k:a", "t", "dry “red” wines")
         search = ("FT.SEARCH", "i", "dry\u00a0wine")
         self.assertEqual(node.call(*search, "HIGHLIGHT")[2][1].decode(), "<b>dry</b> “red” <b>wines</b>")
-        self.assertEqual(node.call("FT.SEARCH", "i", "red", "HIGHLIGHT")[2][1].decode(), "dry <b>“red”</b> wines")
-        self.assertEqual(node.call("FT.SEARCH", "i", "dry\u00a0wines", "VERBATIM"), [0])
+        self.assertEqual(node.call("FT.SEARCH", "i", "red", "HIGHLIGHT")[2][1].decode(), "dry “<b>red</b>” wines")
+        self.assertEqual(node.call("FT.SEARCH", "i", "dry\u00a0wines", "VERBATIM", "NOCONTENT"), [1, b"k:a"])
 
     def test_the_errors_that_clients_match(self):
         node = self.indexed()
-        for request, error in (("FT.INFO x", "Unknown index name"), ("FT.DROPINDEX x", "Unknown Index name"),
+        for request, error in (("FT.INFO x", "Unknown index name: `x` was not found"), ("FT.DROPINDEX x", "Unknown Index name"),
                                ("FT.SEARCH x *", "x: no such index"), ("FT.CREATE i SCHEMA n TAG", "Index already exists"),
                                ("FT.SEARCH i a|)", "Syntax error at offset 2.*"),
                                ("FT.CREATE j ON JSON SCHEMA $[ AS a TAG", "Invalid JSONPath.*offset 2.*"),
-                               ("EVAL redis.call('FT._LIST') 0", "ERR .*not allowed from script.*")):
+                               ("EVAL redis.call('FT._LIST') 0", "ERR A script cannot run FT commands.*")):
             self.assertRegex(str(node.ask(*request.split())), f"^{error}$")
         self.assertEqual(list(node.info("errorstats")), ["errorstat_ERR"])
 

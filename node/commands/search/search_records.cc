@@ -5,8 +5,8 @@
 namespace guccho::commands::records {
 namespace {
 
-constexpr uint32_t kQueryFlags = kReadonly | kNoScript | kNoMulti;
-constexpr uint32_t kChangeFlags = kWrite | kNoScript | kNoMulti;
+constexpr uint32_t kQueryFlags = kReadonly | kNoScript;
+constexpr uint32_t kChangeFlags = kWrite | kNoScript;
 
 constexpr CommandSpec kCursorSubcommands[] = {
     {
@@ -154,6 +154,20 @@ constexpr CommandSpec kSearchRecords[] = {
         .complexity = "Each subcommand has its own cost",
     },
     {
+        .name = "ft.drop",
+        .arity = -2,
+        .flags = kChangeFlags,
+        .categories = kCatSearch | kCatDangerous,
+        .where = Where::kHome,
+        .scope = Scope::kAllShards,
+        .search = SearchAction::kDropWithDocuments,
+        .since = "8.0.0",
+        .group = "search",
+        .summary = "Deletes the documents of a search index, unless KEEPDOCS is given, and drops the index.",
+        .complexity = "Every shard gets all definitions; without KEEPDOCS, O(N) for N documents",
+        .arguments = "index/string keepdocs/pure-token=KEEPDOCS?",
+    },
+    {
         .name = "ft.dropindex",
         .arity = -2,
         .flags = kChangeFlags,
@@ -168,8 +182,24 @@ constexpr CommandSpec kSearchRecords[] = {
         .arguments = "index/string dd/pure-token=DD?",
     },
     {
+        .name = "ft.hybrid",
+        .arity = -7,
+        .flags = kQueryFlags,
+        .categories = kCatSearch,
+        .where = Where::kHome,
+        .scope = Scope::kAllShards,
+        .search = SearchAction::kHybrid,
+        .tips = "dont_cache",
+        .since = "8.4.0",
+        .group = "search",
+        .summary = "Ranks the documents of the whole cluster by a text query and by a vector, and fuses the two "
+                   "rankings.",
+        .complexity = "The cost of both queries, plus O(N log N) for a window of N documents",
+        .arguments = "index/string query/string=SEARCH option/string*",
+    },
+    {
         .name = "ft.info",
-        .arity = 2,
+        .arity = -2,
         .flags = kQueryFlags,
         .categories = kCatSearch,
         .where = Where::kHome,

@@ -296,8 +296,13 @@ void Router::take_exec(Connection& c, std::unique_ptr<ExecJob> job, const Target
                                                        .slot = target.slot.value_or(Slot()),
                                                        .spans_primaries = target.spans_primaries});
   }
-  start_exec(with_state(watches_elsewhere ? procedures::exec_watched : procedures::exec, coordinator_), c,
-             c.replies.reserve(), std::move(job), target, c.tracking && c.tracking->remembers());
+  Procedure procedure = with_state(watches_elsewhere ? procedures::exec_watched : procedures::exec, coordinator_);
+  if (!job->searches.empty()) {
+    procedure = [this, exec = std::move(procedure)](Job& its_job) {
+      return procedures::exec_with_searches(its_job, catalog_, exec);
+    };
+  }
+  start_exec(procedure, c, c.replies.reserve(), std::move(job), target, c.tracking && c.tracking->remembers());
   if (target.spans_primaries && !watches_elsewhere) begin_gathering(c);
 }
 

@@ -5,12 +5,13 @@
 
 namespace guccho::runtime {
 
-uint16_t command_of(search::Topic topic, bool aggregates) {
+uint16_t command_of(search::Topic topic, search::QueryKind kind) {
   const auto id_of = [](std::string_view name) { return commands::resolve({&name, 1})->id; };
-  // In the order of the topics.
-  static const std::array ids = {id_of("FT.SEARCH"), id_of("FT.SEARCH"),  id_of("FT.INFO"),
-                                 id_of("FT.CREATE"), id_of("FT.TAGVALS"), id_of("FT.AGGREGATE")};
-  return aggregates ? ids.back() : ids.at(std::to_underlying(topic));
+  static const std::array by_topic = {id_of("FT.SEARCH"), id_of("FT.SEARCH"), id_of("FT.INFO"), id_of("FT.CREATE"),
+                                      id_of("FT.TAGVALS")};
+  static const std::array by_kind = {id_of("FT.SEARCH"), id_of("FT.AGGREGATE"), id_of("FT.HYBRID"), id_of("FT.HYBRID")};
+  return kind != search::QueryKind::kSearch ? by_kind.at(std::to_underlying(kind))
+                                            : by_topic.at(std::to_underlying(topic));
 }
 
 std::string ShardQuery::error_reply(std::string_view error) {
@@ -44,6 +45,11 @@ std::optional<std::string> ShardQuery::take_reply() {
   if (grant == Grant::kWait) return std::nullopt;
   if (grant == Grant::kRefuse) return error_reply(indexer::kNoRoomForResult);
   return indexer::encode_answer(order_.slots, std::exchange(partials_, {}));
+}
+
+void ShardQuery::hand_over_partials() {
+  order_.take_partials(error_.empty() ? std::move(partials_) : std::vector<std::string>());
+  results_.release();
 }
 
 }  // namespace guccho::runtime

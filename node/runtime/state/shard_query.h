@@ -1,6 +1,7 @@
 // One question that all workers of this node answer together.
 #pragma once
 
+#include <functional>
 #include <mutex>
 
 #include "node/base/memory_reservation.h"
@@ -11,18 +12,20 @@
 namespace guccho::runtime {
 
 // The ID of the FT command whose statistics get the time of this work.
-uint16_t command_of(search::Topic topic, bool aggregates);
+uint16_t command_of(search::Topic topic, search::QueryKind kind);
 
 class ShardQuery {
  public:
   struct Order {
-    std::unique_ptr<MemoryReservation> memory;  // of the question
+    std::unique_ptr<MemoryReservation> memory = {};  // of the question
     search::ParsedQuestion question;
     uint16_t command = 0;
     search::CatalogStamp catalog;
-    SlotSet slots;
+    SlotSet slots = {};
     Instant deadline;
     commands::Deferred reply_to;
+    // In place of a reply, on the worker of `reply_to`. After an error it gets no partial results.
+    std::function<void(std::vector<std::string>)> take_partials = {};
   };
   ShardQuery(Order&& order, size_t workers) : order_(std::move(order)), missing_(workers) {}
 
@@ -37,6 +40,8 @@ class ShardQuery {
   bool add(Result<std::string> partial);
   // For that worker. Returns nullopt while the reply waits for memory.
   std::optional<std::string> take_reply();
+  // In its place, for Order::take_partials.
+  void hand_over_partials();
   static std::string error_reply(std::string_view error);
 
  private:

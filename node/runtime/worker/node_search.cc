@@ -2,11 +2,20 @@
 #include "node/runtime/worker/node_search.h"
 
 #include "node/base/clock.h"
-#include "node/runtime/state/shard_query.h"
 #include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 namespace {
+
+void add_to_workers(Workers& workers, ShardQuery::Order&& order) {
+  Worker& home = workers.at(order.reply_to.worker);
+  order.slots = home.routes().owned;
+  const auto query = std::make_shared<ShardQuery>(std::move(order), workers.size());
+  for (const auto& worker : workers.all()) {
+    if (worker.get() != &home) worker->post([&searches = worker->searches(), query] { searches.add(query); });
+  }
+  home.searches().add(query);
+}
 
 // Parses the question, and gives it to all workers. Returns false while it waits for memory.
 bool start_query(Workers& workers, const search::Question& question, const search::Catalog& catalog,
@@ -22,12 +31,7 @@ bool start_query(Workers& workers, const search::Question& question, const searc
     return true;
   }
   order.question = std::move(*parsed);
-  order.slots = home.routes().owned;
-  const auto query = std::make_shared<ShardQuery>(std::move(order), workers.size());
-  for (const auto& worker : workers.all()) {
-    if (worker.get() != &home) worker->post([&searches = worker->searches(), query] { searches.add(query); });
-  }
-  home.searches().add(query);
+  add_to_workers(workers, std::move(order));
   return true;
 }
 
@@ -38,15 +42,20 @@ void NodeSearch::set_catalog(search::CatalogPtr catalog) {
   ++generation_;
 }
 
+void NodeSearch::start(ShardQuery::Order&& order) {
+  add_to_workers(node_.workers, std::move(order));
+}
+
 void NodeSearch::answer(const search::Question& question, search::CatalogPtr catalog, commands::Deferred reply_to) {
-  ShardQuery::Order order{.memory = std::make_unique<MemoryReservation>(MemoryUse::kQuestion),
-                          .command = command_of(question.topic, question.aggregates),
-                          .catalog = catalog->stamp(),
-                          .deadline = monotonic_now() + question.timeout,
-                          .reply_to = reply_to};
-  if (start_query(node_.workers, question, *catalog, order)) return;
+  auto order = std::make_unique<ShardQuery::Order>();
+  order->memory = std::make_unique<MemoryReservation>(MemoryUse::kQuestion);
+  order->command = command_of(question.topic, question.kind);
+  order->catalog = catalog->stamp();
+  order->deadline = monotonic_now() + question.timeout;
+  order->reply_to = reply_to;
+  if (start_query(node_.workers, question, *catalog, *order)) return;
   struct Waiting {
-    ShardQuery::Order order;
+    std::unique_ptr<ShardQuery::Order> order;
     std::string bytes;
     search::Question question = {};  // refers to `bytes`
     MemoryReservation memory{MemoryUse::kRouter};
@@ -55,7 +64,7 @@ void NodeSearch::answer(const search::Question& question, search::CatalogPtr cat
   waiting->question = search::Question::decode(waiting->bytes).value();
   waiting->memory.hold(waiting->bytes.size() + question.statistics.size());
   node_.workers.at(reply_to.worker).searches().add_waiting([this, waiting, catalog = std::move(catalog)] {
-    return start_query(node_.workers, waiting->question, *catalog, waiting->order);
+    return start_query(node_.workers, waiting->question, *catalog, *waiting->order);
   });
 }
 

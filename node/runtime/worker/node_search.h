@@ -5,6 +5,7 @@
 
 #include "node/commands/search/host.h"
 #include "node/runtime/state/cursors.h"
+#include "node/runtime/state/shard_query.h"
 
 namespace guccho::runtime {
 
@@ -20,6 +21,8 @@ class NodeSearch final : public commands::SearchHost {
   uint64_t generation() const { return generation_.load(); }
   // On the worker of the asking connection.
   void answer(const search::Question& question, search::CatalogPtr catalog, commands::Deferred reply_to) override;
+  // The same, for a question that is parsed already.
+  void start(ShardQuery::Order&& order);
   // Writers wait while some worker has not indexed the earlier writes.
   bool is_behind() const { return workers_behind_.load(std::memory_order_relaxed) != 0; }
   void count_behind(int workers) { workers_behind_ += workers; }

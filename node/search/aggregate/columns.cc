@@ -11,7 +11,7 @@ constexpr std::string_view kKeyProperty = "__key";
 }  // namespace
 
 Result<Column> Columns::use(std::string_view name) {
-  if (!has(name)) {
+  if (!has(name) && !show_offered(name, name)) {
     const bool in_whole_hash = whole_ && definition_->key_type == KeyType::kHash;
     if (grouped_ || !(in_whole_hash || name == kKeyProperty || definition_->find(name))) {
       return fail("Property `" + excerpt(name) + "` not loaded nor in " + (grouped_ ? "pipeline" : "schema"));
@@ -29,12 +29,26 @@ Column Columns::define(std::string_view name) {
   return property.column;
 }
 
+Column Columns::offer(std::string_view name, Load load) {
+  load.is_operand = true;
+  return offered_[std::string(name)] = add_load(std::move(load));
+}
+
+bool Columns::show_offered(std::string_view offered, std::string_view name) {
+  const auto found = offered_.find(offered);
+  if (found == offered_.end()) return false;
+  Property& property = named(name);
+  property.column = property.shown = found->second;
+  return true;
+}
+
 void Columns::provide(std::string_view name, Load load) {
   Property& property = named(name);
   property.column = property.shown = add_load(std::move(load));
 }
 
 void Columns::load(std::string_view path, std::optional<std::string_view> alias) {
+  if (show_offered(path, alias.value_or(path))) return;
   // Clients list distances and computed properties among the fields that they want.
   if (has(path) && !definition_->find(path)) {
     if (!alias) return;
@@ -51,6 +65,7 @@ void Columns::begin_groups() {
   std::erase_if(loads_, [](const Load& load) { return !load.is_operand; });
   properties_.clear();
   positions_.clear();
+  offered_.clear();
   whole_.reset();
   width_ = 0;
   grouped_ = true;

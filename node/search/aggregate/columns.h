@@ -22,7 +22,9 @@ class Columns {
   // For a step that computes the property.
   Column define(std::string_view name);
 
-  // These three require !grouped().
+  // These four require !grouped().
+  // The reply shows such a property only if a step loads or uses it.
+  Column offer(std::string_view name, Load load);
   void provide(std::string_view name, Load load);
   void load(std::string_view path, std::optional<std::string_view> alias);
   void load_all();
@@ -34,6 +36,7 @@ class Columns {
  private:
   void load_field(std::string_view path, std::string_view name, bool implicit);
   Load::Source source_of(const Field& field, bool implicit) const;
+  bool show_offered(std::string_view offered, std::string_view name);
   Column add_load(Load load);
   Load* load_of(Column column);
   Property& named(std::string_view name);
@@ -43,6 +46,7 @@ class Columns {
   std::vector<Load> loads_;  // by ascending column
   std::vector<Property> properties_;
   std::map<std::string, size_t, std::less<>> positions_;  // in properties_
+  std::map<std::string, Column, std::less<>> offered_;
   std::optional<Column> whole_;
   size_t width_ = 0;
   bool grouped_ = false;

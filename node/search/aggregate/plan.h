@@ -22,7 +22,8 @@ struct Load {
     kIndexedText,    // falls back to the key
     kFirstMatch,
     kAllMatches,
-    kWhole,  // a list of names and values in turn
+    kWhole,   // a list of names and values in turn
+    kFusion,  // FT.HYBRID fills it in at the merge
   };
   Source source = Source::kKey;
   std::string identifier;

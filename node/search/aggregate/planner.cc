@@ -5,7 +5,6 @@
 
 #include <algorithm>
 
-#include "node/search/aggregate/columns.h"
 #include "node/search/query/query.h"
 
 namespace guccho::search::aggregate {
@@ -15,8 +14,8 @@ constexpr size_t kDefaultSortedRows = 10;
 
 class Planner final : Scope {
  public:
-  Planner(const Definition& definition, const Statement& statement)
-      : statement_(&statement), rest_(statement.steps), columns_(definition, statement.options.dialect()) {}
+  Planner(const Statement& statement, Columns columns)
+      : statement_(&statement), rest_(statement.steps), columns_(std::move(columns)) {}
 
   Result<Plan> plan(const Query& query) {
     add_query(query);
@@ -195,7 +194,11 @@ class Planner final : Scope {
 }  // namespace
 
 Result<Plan> make_plan(const Definition& definition, const Statement& statement, const Query& query) {
-  return Planner(definition, statement).plan(query);
+  return Planner(statement, Columns(definition, statement.options.dialect())).plan(query);
+}
+
+Result<Plan> make_plan(const Statement& statement, Columns columns) {
+  return Planner(statement, std::move(columns)).plan(Query());
 }
 
 }  // namespace guccho::search::aggregate

@@ -21,10 +21,11 @@ class ResultRows {
 
   // Writes a whole reply, and removes its rows.
   void write(resp::ReplyWriter& reply, uint64_t total, size_t most_rows);
+  // Writes one row as a map, and removes it.
+  void write_next_row(resp::ReplyWriter& reply);
 
  private:
   std::string pack(const Row& row) const;
-  void write_next_row(resp::ReplyWriter& reply);
 
   const Plan* plan_;
   std::vector<std::string_view> sorted_names_;  // of the plan's properties

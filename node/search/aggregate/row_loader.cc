@@ -57,6 +57,8 @@ Value RowLoader::read(const Load& load) {
       return value_of(key().all_matches(load.identifier));
     case Load::Source::kWhole:
       return read_whole();
+    case Load::Source::kFusion:
+      return {};
   }
   std::unreachable();
 }

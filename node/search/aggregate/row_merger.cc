@@ -23,7 +23,7 @@ Result<bool> RowMerger::step(size_t budget) {
 }
 
 bool RowMerger::write(resp::ReplyWriter& reply, size_t most_rows) {
-  result_.write(reply, entered_[plan_->counted_stage.value_or(tables_.size())], most_rows);
+  result_.write(reply, total(), most_rows);
   return result_.size() > 0;
 }
 
@@ -61,7 +61,7 @@ Status RowMerger::run_stage(size_t stage, Row row, Work& work) {
   if (!*passed) return {};
   ++entered_[stage];
   if (is_final) {
-    result_.add(row, work);
+    diverted_ != nullptr ? diverted_->push_back(std::move(row)) : result_.add(row, work);
     return {};
   }
   return tables_[stage]->admit(row, work) ? tables_[stage]->add(std::move(row), work) : Status();

@@ -20,27 +20,6 @@ std::optional<std::string_view> read_alias(ArgumentReader& args) {
   return args.name();
 }
 
-std::optional<Step> read_step(ArgumentReader& args) {
-  using enum Step::Kind;
-  if (args.consume("LOAD")) {
-    return args.consume("*") ? Step{.kind = kLoadAll} : Step{.kind = kLoad, .list = args.list(3 * kMostLoads)};
-  }
-  if (args.consume("APPLY")) return Step{.kind = kApply, .text = args.text(), .alias = read_alias(args)};
-  if (args.consume("FILTER")) return Step{.kind = kFilter, .text = args.text()};
-  if (args.consume("GROUPBY")) return Step{.kind = kGroupBy, .list = args.list(kMostGroupKeys)};
-  if (args.consume("REDUCE")) {
-    return Step{.kind = kReduce, .text = args.text(), .list = args.list(kMostLoads), .alias = read_alias(args)};
-  }
-  if (args.consume("SORTBY")) {
-    const Args keys = args.list(2 * kMostSortKeys);
-    return Step{.kind = kSortBy, .list = keys, .count = args.consume("MAX") ? args.count(kMostRowNumber) : 0};
-  }
-  if (args.consume("LIMIT")) {
-    return Step{.kind = kLimit, .offset = args.count(kMostRowNumber), .count = args.count(kMostRowNumber)};
-  }
-  return std::nullopt;
-}
-
 CursorOptions read_cursor_options(ArgumentReader& args) {
   CursorOptions cursor;
   while (true) {
@@ -70,6 +49,27 @@ void read_option(Statement& statement, ArgumentReader& args) {
 }
 
 }  // namespace
+
+std::optional<Step> read_step(ArgumentReader& args) {
+  using enum Step::Kind;
+  if (args.consume("LOAD")) {
+    return args.consume("*") ? Step{.kind = kLoadAll} : Step{.kind = kLoad, .list = args.list(3 * kMostLoads)};
+  }
+  if (args.consume("APPLY")) return Step{.kind = kApply, .text = args.text(), .alias = read_alias(args)};
+  if (args.consume("FILTER")) return Step{.kind = kFilter, .text = args.text()};
+  if (args.consume("GROUPBY")) return Step{.kind = kGroupBy, .list = args.list(kMostGroupKeys)};
+  if (args.consume("REDUCE")) {
+    return Step{.kind = kReduce, .text = args.text(), .list = args.list(kMostLoads), .alias = read_alias(args)};
+  }
+  if (args.consume("SORTBY")) {
+    const Args keys = args.list(2 * kMostSortKeys);
+    return Step{.kind = kSortBy, .list = keys, .count = args.consume("MAX") ? args.count(kMostRowNumber) : 0};
+  }
+  if (args.consume("LIMIT")) {
+    return Step{.kind = kLimit, .offset = args.count(kMostRowNumber), .count = args.count(kMostRowNumber)};
+  }
+  return std::nullopt;
+}
 
 Result<Statement> parse_statement(Args args, int default_dialect) {
   ArgumentReader reader(args);

@@ -26,6 +26,8 @@ struct Statement {
   std::optional<CursorOptions> cursor;
 };
 
+// Returns nullopt if the next argument begins no step.
+std::optional<Step> read_step(ArgumentReader& args);
 Result<Statement> parse_statement(Args args, int default_dialect);
 
 }  // namespace guccho::search::aggregate

@@ -20,9 +20,16 @@ Status read_tag_field(Args args, ParsedQuestion& parsed) {
   return {};
 }
 
+Result<RequestPtr> parse_request(const Question& question, const DefinitionPtr& definition) {
+  const Args args = Args(question.args).subspan(1);
+  if (question.kind == QueryKind::kSearch) return parse_search(definition, args, question.default_dialect);
+  if (question.kind == QueryKind::kAggregate) return parse_aggregate(definition, args, question.default_dialect);
+  return parse_hybrid(*definition, args,
+                      question.kind == QueryKind::kHybridText ? HybridSide::kText : HybridSide::kVector);
+}
+
 Status read_request(const Question& question, ParsedQuestion& parsed) {
-  const auto parse = question.aggregates ? parse_aggregate : parse_search;
-  Result<RequestPtr> request = parse(parsed.definition, Args(question.args).subspan(1), question.default_dialect);
+  Result<RequestPtr> request = parse_request(question, parsed.definition);
   if (!request) return std::unexpected(request.error());
   parsed.request = std::move(*request);
   return question.statistics.empty() ? Status() : parsed.statistics.add(question.statistics);
@@ -37,7 +44,7 @@ std::string Question::encode() const {
   out.integer(catalog.version);
   out.integer(catalog.digest);
   out.integer(std::to_underlying(topic));
-  out.integer(aggregates ? 1 : 0);
+  out.integer(std::to_underlying(kind));
   out.integer(static_cast<uint64_t>(default_dialect));
   out.integer(static_cast<uint64_t>(timeout.count()));
   out.text(statistics);
@@ -50,12 +57,13 @@ Result<Question> Question::decode(std::string_view bytes) {
   if (in.integer() != kQuestionFormat) return fail("ERR The search request has a format that this release lacks");
   Question question{.catalog = {in.integer(), in.integer()},
                     .topic = static_cast<Topic>(static_cast<uint8_t>(in.integer())),
-                    .aggregates = in.integer() != 0,
+                    .kind = static_cast<QueryKind>(static_cast<uint8_t>(in.integer())),
                     .default_dialect = static_cast<uint8_t>(in.integer()),
                     .timeout = Millis(static_cast<uint32_t>(in.integer())),
                     .statistics = std::string(in.text())};
   while (!in.at_end()) question.args.push_back(in.text());
-  if (in.failed() || question.args.empty() || question.topic > Topic::kTagValues)
+  if (in.failed() || question.args.empty() || question.topic > Topic::kTagValues ||
+      question.kind > QueryKind::kHybridVector)
     return fail("ERR The search request is malformed");
   return question;
 }

@@ -13,10 +13,12 @@ inline constexpr std::string_view kOtherCatalog = "OTHERINDEXES The shard has ot
 // Nodes send these numbers to each other.
 enum class Topic : uint8_t { kMatches = 0, kStatistics = 1, kFigures = 2, kBuild = 3, kTagValues = 4 };
 
+enum class QueryKind : uint8_t { kSearch = 0, kAggregate = 1, kHybridText = 2, kHybridVector = 3 };
+
 struct Question {
   CatalogStamp catalog;
   Topic topic = Topic::kMatches;
-  bool aggregates = false;
+  QueryKind kind = QueryKind::kSearch;
   int default_dialect = 1;
   Millis timeout{0};
   std::string statistics;              // of all shards, encoded

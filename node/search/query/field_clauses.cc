@@ -36,7 +36,7 @@ void check_empty_is_indexed(QueryScanner& in, const Definition& definition, cons
 
 Clause read_tags_clause(QueryScanner& in, const Definition& definition, FieldReference field) {
   std::vector<Pattern> patterns = read_tag_patterns(in);
-  if (!check_field_type(in, definition, field, FieldType::kTag) || patterns.empty()) return {};
+  if (!check_field_type(in, definition, field, FieldType::kTag)) return {};
   if (std::ranges::any_of(patterns, [](const Pattern& pattern) { return pattern.text.empty(); }))
     check_empty_is_indexed(in, definition, FieldMask().set(*field.place));
   return {Tags{*field.place, std::move(patterns)}};

@@ -7,27 +7,10 @@
 #include "node/search/query/patterns.h"
 #include "node/search/query/ranges.h"
 #include "node/search/query/vector_parser.h"
-#include "node/search/text/fold.h"
-#include "node/search/text/stop_words.h"
-#include "node/search/text/tokenizer.h"
-#include "node/search/text/word_parts.h"
+#include "node/search/query/word_clauses.h"
 
 namespace guccho::search {
 namespace {
-
-// A clause of stop words alone is absent, and the operator around it ignores it.
-using Operand = std::optional<Clause>;
-
-void append_operand(std::vector<Clause>& children, Operand operand) {
-  if (operand) children.push_back(std::move(*operand));
-}
-
-template <class Operator>
-Operand joined(std::vector<Clause> children) {
-  if (children.empty()) return std::nullopt;
-  if (children.size() == 1) return std::move(children.front());
-  return Clause{Operator{std::move(children)}};
-}
 
 template <class Operator>
 Operand wrapped(Operand operand) {
@@ -35,13 +18,6 @@ Operand wrapped(Operand operand) {
   Operator wrapper;
   wrapper.children.push_back(std::move(*operand));
   return Clause{std::move(wrapper)};
-}
-
-Clause either(Clause first, Clause second) {
-  Union forms;
-  forms.children.push_back(std::move(first));
-  forms.children.push_back(std::move(second));
-  return Clause{std::move(forms)};
 }
 
 // The dialects differ in precedence:
@@ -58,10 +34,8 @@ class QueryParser {
       : definition_(definition),
         in_(text, options),
         vectors_(in_, definition),
-        scope_{options.fields},
-        is_verbatim_(options.verbatim) {
-    if (!options.keep_stop_words) stop_words_.emplace(definition);
-  }
+        words_(in_, definition, options.keep_stop_words),
+        scope_{options.fields} {}
 
   Result<Query> parse() {
     Query query;
@@ -213,75 +187,31 @@ class QueryParser {
 
   Operand word() {
     const bool is_bare = in_.at_word();
+    const bool is_parameter = in_.at("$");
     const size_t start = in_.offset();
-    std::optional<Pattern> pattern = read_word_pattern(in_);
-    if (!pattern) return Clause();
-    if (pattern->text.empty()) check_empty_is_indexed(in_, definition_, scope_.fields);
-    if (pattern->kind == Pattern::Kind::kExact && is_stop_word(fold_case(pattern->text))) return std::nullopt;
-    const bool is_decimal = is_bare && in_.offset() - start == pattern->text.size() && pattern->text.contains('.') &&
-                            !pattern->text.starts_with('-');
-    if (is_decimal) return decimal(std::move(*pattern));
-    Operand parts = is_bare && pattern->kind == Pattern::Kind::kExact ? typographic_parts(pattern->text) : Operand();
-    Clause whole{Word{std::move(*pattern), scope_.fields}};
-    return parts ? either(std::move(whole), std::move(*parts)) : std::move(whole);
-  }
-
-  // Pasted text may join words by a no-break space or a dash. Like documents, queries are split there only for
-  // stemming.
-  Operand typographic_parts(std::string_view text) {
-    std::vector<std::string> parts = plain_parts(fold_case(text));
-    if (parts.size() < 2 || is_verbatim_) return std::nullopt;
-    FieldMask stemmed = scope_.fields;
-    for (size_t i = 0; i < definition_.fields.size(); ++i) {
-      if (definition_.fields[i].no_stem) stemmed.reset(i);
-    }
-    std::vector<Clause> children;
-    for (std::string& part : parts) {
-      in_.count_term();
-      if (in_.error()) break;
-      if (!is_stop_word(part)) children.push_back({Word{{.text = std::move(part)}, stemmed}});
-    }
-    return joined<Intersection>(std::move(children));
-  }
-
-  // A query has 3.14 as one word. A document has two, unless its point is escaped.
-  Clause decimal(Pattern number) {
-    std::vector<Clause> digits;
-    for (std::string& part : split_words(number.text)) {
-      in_.count_term();
-      digits.push_back({Word{{.text = std::move(part)}, scope_.fields, true}});
-    }
-    return either({Word{std::move(number), scope_.fields}}, {Intersection{std::move(digits), 0, true}});
+    const Pattern pattern = read_word_pattern(in_);
+    if (pattern.text.empty() && pattern.kind == Pattern::Kind::kExact)
+      check_empty_is_indexed(in_, definition_, scope_.fields);
+    if (is_parameter) return words_.of_parameter(pattern, scope_.fields);
+    const bool is_decimal = is_bare && in_.offset() - start == pattern.text.size() && pattern.text.contains('.') &&
+                            !pattern.text.starts_with('-');
+    return is_decimal ? words_.of_decimal(pattern, scope_.fields) : words_.of_word(pattern, scope_.fields);
   }
 
   // A phrase of stop words matches nothing. Programs use a phrase as a filter, which must not let everything through.
   Operand phrase() {
     const size_t start = in_.offset();
     const std::string_view text = in_.quoted();
-    if (text.empty() || in_.at("*")) {
-      in_.rewind(start);
-      return word();
-    }
-    std::vector<Clause> children;
-    for (std::string& part : split_words(text)) {
-      in_.count_term();
-      if (in_.error()) break;
-      if (!is_stop_word(part)) children.push_back({Word{{.text = std::move(part)}, scope_.fields, true}});
-    }
-    if (children.size() > 1) return Clause{Intersection{std::move(children), 0, true}};
-    if (!children.empty()) return std::move(children.front());
-    in_.count_term();
-    return Clause();
+    if (!text.empty() && !in_.at("*")) return words_.of_phrase(text, scope_.fields).value_or(Clause());
+    in_.rewind(start);
+    return word();
   }
-
-  bool is_stop_word(std::string_view folded) const { return stop_words_ && stop_words_->contains(folded); }
 
   const Definition& definition_;
   QueryScanner in_;
   VectorParser vectors_;
-  std::optional<StopWords> stop_words_;
+  WordClauses words_;
   Scope scope_;
-  bool is_verbatim_;
   size_t depth_ = 0;
 };
 

@@ -11,7 +11,7 @@ inline constexpr size_t kMostQueryBytes = 1 << 20;  // with each use of a parame
 inline constexpr size_t kMostQueryDepth = 128;      // brackets, field names, - and ~
 inline constexpr size_t kMostQueryTerms = 16'384;   // words, tags and field names
 inline constexpr size_t kMostDistanceNames = 32;
-inline constexpr size_t kMostNeighbours = 100'000;  // the k of KNN
+inline constexpr size_t kMostNeighbours = INT32_MAX;  // the k of KNN
 
 // The names have no dollar sign.
 using QueryParameters = std::map<std::string_view, std::string_view>;
@@ -21,7 +21,6 @@ struct ParserOptions {
   QueryParameters parameters;
   FieldMask fields = FieldMask().set();  // INFIELDS
   bool keep_stop_words = false;
-  bool verbatim = false;
 };
 
 // Fills `root`, `knn` and `distance_names`.

@@ -1,10 +1,11 @@
 // Parses the patterns that select words and tags.
 #include "node/search/query/patterns.h"
 
+#include "node/search/text/tokenizer.h"
+
 namespace guccho::search {
 namespace {
 
-constexpr size_t kLeastAffixBytes = 2;
 constexpr uint8_t kMostFuzzyDistance = 3;
 
 std::string read_word_text(QueryScanner& in) {
@@ -39,20 +40,19 @@ Pattern read_fuzzy(QueryScanner& in) {
   return pattern;
 }
 
-std::optional<Pattern> read_pattern(QueryScanner& in, std::string (*read_text)(QueryScanner&)) {
+Pattern read_pattern(QueryScanner& in, std::string (*read_text)(QueryScanner&)) {
   using enum Pattern::Kind;
-  if (std::optional<Pattern> wildcard = read_wildcard(in)) return wildcard;
+  if (std::optional<Pattern> wildcard = read_wildcard(in)) return std::move(*wildcard);
   Pattern pattern{in.take("*") ? kSuffix : kExact};
   pattern.text = read_text(in);
   if (in.take("*")) pattern.kind = pattern.kind == kSuffix ? kInfix : kPrefix;
-  if (pattern.kind != kExact && pattern.text.size() < kLeastAffixBytes) return std::nullopt;
+  if (pattern.kind != kExact && pattern.text.empty()) in.reject_at(in.offset(), "A prefix or suffix cannot be empty");
   return pattern;
 }
 
 }  // namespace
 
-std::optional<Pattern> read_word_pattern(QueryScanner& in) {
-  in.count_term();
+Pattern read_word_pattern(QueryScanner& in) {
   return in.at("%") ? read_fuzzy(in) : read_pattern(in, read_word_text);
 }
 
@@ -61,7 +61,14 @@ std::vector<Pattern> read_tag_patterns(QueryScanner& in) {
   do {
     in.skip_blanks();
     in.count_term();
-    if (std::optional<Pattern> pattern = read_pattern(in, read_tag_text)) patterns.push_back(std::move(*pattern));
+    const bool is_parameter = in.at("$") || in.at("*$");
+    const Pattern pattern = read_pattern(in, read_tag_text);
+    patterns.push_back(pattern);
+    // Redis removes the escapes of a parameter, so some programs add them.
+    if (std::string plain = is_parameter ? without_escapes(without_outer_space(pattern.text)) : pattern.text;
+        plain != pattern.text && !plain.empty()) {
+      patterns.push_back({pattern.kind, std::move(plain)});
+    }
   } while (in.consume("|"));
   in.expect("}");
   return patterns;

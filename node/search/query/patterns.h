@@ -5,8 +5,8 @@
 
 namespace guccho::search {
 
-// Reads `a`, `a*`, `*a`, `*a*`, `%a%` or `w'a?'`. Returns nullopt for an affix that is too short to find anything.
-std::optional<Pattern> read_word_pattern(QueryScanner& in);
+// Reads `a`, `a*`, `*a`, `*a*`, `%a%` or `w'a?'`. The text is not yet normalized.
+Pattern read_word_pattern(QueryScanner& in);
 // Reads what follows the opening brace of `{a | b* | "c"}`.
 std::vector<Pattern> read_tag_patterns(QueryScanner& in);
 

@@ -23,7 +23,8 @@ struct Pattern {
     kFuzzy,
   };
   Kind kind = Kind::kExact;
-  // Without escapes, but for kWildcard. The index folds its case. An empty exact text finds INDEXEMPTY's values.
+  // Without escapes, but for kWildcard. A word is normalized, and the index folds the case of a tag. An empty exact
+  // text finds INDEXEMPTY's values.
   std::string text;
   uint8_t distance = 0;  // kFuzzy: 1 to 3
 };

@@ -48,7 +48,7 @@ Result<std::string> ContentReader::read(std::string_view key, std::span<const do
   if (payload) out.text(payload->text);
   for (const HitProperty& property : plan_.returned) {
     const std::optional<std::string> value = value_of(property, distances);
-    if (value) write_pair(out, property.name, property.identifier, *value);
+    if (value || property.may_be_key()) write_pair(out, property.name, property.identifier, value ? *value : key);
     if (content.size() > most_bytes) return content;
   }
   if (plan_.whole_document) {

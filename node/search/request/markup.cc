@@ -48,7 +48,12 @@ std::string with_tags(std::string_view text, size_t start, std::span<const TextW
   std::string out;
   for (const TextWord& word : words) {
     if (!word.is_wanted) continue;
-    out.append(text, start, word.start - start).append(options.open_tag);
+    // Letters of an unspaced script share their tags.
+    if (word.start == start && !out.empty()) {
+      out.resize(out.size() - options.close_tag.size());
+    } else {
+      out.append(text, start, word.start - start).append(options.open_tag);
+    }
     out.append(text, word.start, word.end - word.start).append(options.close_tag);
     start = word.end;
   }

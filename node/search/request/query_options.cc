@@ -29,6 +29,9 @@ bool QueryOptions::read(ArgumentReader& args) {
     settings_.in_keys.emplace(keys.begin(), keys.end());
   } else if (args.consume("EXPANDER") || args.consume("PAYLOAD") || args.consume("EXPLAINSCORE")) {
     args.reject_unsupported();
+  } else if (args.consume("ALLSHARDS") || args.consume("SOMESHARDS") || args.consume("CONSISTENT") ||
+             args.consume("INCONSISTENT")) {
+    // These are Valkey's. An answer here always comes from all shards.
   } else {
     return read_text_option(args);
   }
@@ -70,11 +73,11 @@ void QueryOptions::read_parameters(ArgumentReader& args) {
 
 Result<Query> QueryOptions::make_query(const Definition& definition, std::string_view text) const {
   ParserOptions options = parser_;
-  options.verbatim = settings_.verbatim;
   if (!in_fields_.empty()) options.fields.reset();
   for (const std::string_view name : in_fields_) {
     if (const std::optional<size_t> field = definition.find(name)) options.fields.set(*field);
   }
+  if (options.fields.none()) return fail(fmt::format("Unknown field `{}` in INFIELDS", excerpt(in_fields_.front())));
   Result<Query> parsed = parse_query(definition, text, options);
   if (!parsed) return parsed;
   Query query = settings_;

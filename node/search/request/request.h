@@ -1,4 +1,4 @@
-// FT.SEARCH or FT.AGGREGATE, parsed. Each worker of each shard collects a partial result, and one node merges them.
+// A query command, parsed. Each worker of each shard collects a partial result, and one node merges them.
 #pragma once
 
 #include <memory>
@@ -32,6 +32,10 @@ class Merger {
   // About the size of the reply that write() would make.
   virtual size_t reply_bytes(size_t most_rows) const = 0;
   virtual size_t memory() const = 0;
+  // The hits of FT.SEARCH up to the end of its page.
+  virtual size_t ranked_hits() const { return 0; }
+  // The reply to FT.HYBRID tells how long the query took.
+  virtual void set_duration(Micros /*duration*/) {}
 };
 
 // RESP's bytes around a row, and around a name and its value.
@@ -64,5 +68,8 @@ using DefinitionPtr = std::shared_ptr<const Definition>;
 // `args` follow the index's name.
 Result<RequestPtr> parse_search(DefinitionPtr definition, Args args, int default_dialect);
 Result<RequestPtr> parse_aggregate(DefinitionPtr definition, Args args, int default_dialect);
+// FT.HYBRID is two requests. The merger of either one takes the partial results of both.
+enum class HybridSide : uint8_t { kText, kVector };
+Result<RequestPtr> parse_hybrid(const Definition& definition, Args args, HybridSide side);
 
 }  // namespace guccho::search

@@ -19,6 +19,7 @@ class SearchMerger final : public Merger {
   bool write(resp::ReplyWriter& reply, size_t most_rows) override;
   size_t reply_bytes(size_t most_rows) const override;
   size_t memory() const override;
+  size_t ranked_hits() const override { return skipped_ + page_.size(); }
 
  private:
   struct Later {

@@ -81,8 +81,6 @@ class SearchPlanner {
     plan_.offset = args_.count(INT64_MAX);
     plan_.count = args_.count(INT64_MAX);
     if (plan_.count == 0 && plan_.offset > 0) args_.reject_value("The offset must be 0 when the count is 0");
-    if (plan_.offset + plan_.count > kMostSearchResults)
-      args_.reject(fmt::format("LIMIT exceeds maximum of {}", kMostSearchResults));
   }
 
   void read_filter(FieldType type, size_t value_count, Result<Clause> (*make_clause)(size_t, Args)) {
@@ -145,7 +143,8 @@ class SearchPlanner {
       const std::string_view name = list.consume("AS") ? list.name() : source;
       HitProperty returned = property(source);
       returned.name = name;
-      const bool can_exist = !is_json() || returned.field || returned.distance || source.starts_with('$');
+      const bool can_exist =
+          !is_json() || returned.field || returned.distance || returned.may_be_key() || source.starts_with('$');
       if (can_exist && names.insert(name).second) plan_.returned.push_back(std::move(returned));
     }
     if (list.failed()) args_.reject("RETURN: " + list.status().error().text);

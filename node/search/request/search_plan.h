@@ -7,7 +7,6 @@
 
 namespace guccho::search {
 
-inline constexpr size_t kMostSearchResults = 100'000;  // the offset and the count of LIMIT together
 inline constexpr size_t kMostReturnArguments = 3 * Definition::kMostFields;
 
 // A value that a reply shows, or by which it is sorted.
@@ -16,6 +15,9 @@ struct HitProperty {
   std::string identifier;          // a hash's field, or a JSON path
   std::optional<size_t> field;     // in Definition::fields
   std::optional<size_t> distance;  // in Query::distance_names
+
+  // A hash's own field of that name comes first.
+  bool may_be_key() const { return identifier == "__key"; }
 };
 
 struct SearchPlan {

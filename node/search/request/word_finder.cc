@@ -4,9 +4,6 @@
 #include <algorithm>
 
 #include "node/search/index/conditions/pattern.h"
-#include "node/search/text/fold.h"
-#include "node/search/text/tokenizer.h"
-#include "node/search/text/word_parts.h"
 
 namespace guccho::search {
 namespace {
@@ -33,40 +30,37 @@ void WordFinder::add_words(const Clause& clause, Stemmer* query_stemmer) {
   for (const Clause& child : positive_children(clause)) add_words(child, query_stemmer);
   const auto* word = std::get_if<Word>(&clause.node);
   if (!word) return;
-  Wanted wanted{{word->pattern.kind, fold_case(word->pattern.text), word->pattern.distance}, &word->fields};
+  Wanted wanted{word->pattern, &word->fields};
   if (query_stemmer && !word->verbatim && word->pattern.kind == Pattern::Kind::kExact)
-    wanted.stem = query_stemmer->stem_of_query(wanted.pattern.text);
+    wanted.stem = query_stemmer->stem(wanted.pattern.text);
   wanted_.push_back(std::move(wanted));
 }
 
 std::vector<TextWord> WordFinder::find(std::string_view text, size_t field, indexing::Budget& budget) {
   std::vector<TextWord> words;
   budget.spend(text.size());
-  for (size_t end = 0; end < text.size() && !budget.exhausted(); ++end) {
-    const size_t start = end;
-    while (end < text.size() && !is_separator(text[end]))
-      end = std::min(end + (text[end] == '\\' ? 2 : 1), text.size());
-    for (const std::string& word : split_words(text.substr(start, end - start)))
-      words.push_back({start, end, is_wanted(word, field, budget)});
+  bool ends_wanted_bigram = false;
+  for (Tokenizer tokens(text, definition_.accents()); const Token* token = tokens.next();) {
+    if (budget.exhausted()) break;
+    const std::optional<size_t> matched = matched_bytes(*token, field, budget);
+    words.push_back({token->start, token->end, matched || ends_wanted_bigram});
+    ends_wanted_bigram = token->kind == Token::Kind::kBigram && matched >= token->text.size();
   }
   return words;
 }
 
-bool WordFinder::is_wanted(const std::string& word, size_t field, indexing::Budget& budget) {
+std::optional<size_t> WordFinder::matched_bytes(const Token& token, size_t field, indexing::Budget& budget) {
   budget.spend(kFoldAndStemCost + wanted_.size());
-  if (stop_words_.contains(word)) return false;
-  std::vector<std::string> stems;
-  if (!definition_.fields[field].no_stem) {
-    stems = plain_parts(word);
-    budget.spend(stems.size() * (kFoldAndStemCost + wanted_.size()));
-    stems.push_back(word);
-    for (std::string& stem : stems) stem = stemmer_.stem(stem);
+  if (stop_words_.excludes(token)) return std::nullopt;
+  const std::optional<std::string> stem =
+      definition_.fields[field].no_stem ? std::nullopt : std::optional(stemmer_.stem(token.text));
+  std::optional<size_t> longest;
+  for (const Wanted& wanted : wanted_) {
+    if (!wanted.fields->test(field) || budget.exhausted()) continue;
+    if ((stem && stem == wanted.stem) || indexing::matches_pattern(wanted.pattern, token.text, budget))
+      longest = std::max(longest.value_or(0), wanted.pattern.text.size());
   }
-  return std::ranges::any_of(wanted_, [&](const Wanted& wanted) {
-    if (!wanted.fields->test(field) || budget.exhausted()) return false;
-    return (wanted.stem && std::ranges::count(stems, *wanted.stem) != 0) ||
-           indexing::matches_pattern(wanted.pattern, word, budget);
-  });
+  return longest;
 }
 
 }  // namespace guccho::search

@@ -8,6 +8,7 @@
 
 namespace guccho::search {
 
+// A word, or one letter of an unspaced script.
 struct TextWord {
   size_t start = 0;
   size_t end = 0;
@@ -23,13 +24,14 @@ class WordFinder {
 
  private:
   struct Wanted {
-    Pattern pattern;  // folded
+    Pattern pattern;
     const FieldMask* fields = nullptr;
     std::optional<std::string> stem;
   };
 
   void add_words(const Clause& clause, Stemmer* query_stemmer);
-  bool is_wanted(const std::string& word, size_t field, indexing::Budget& budget);
+  // Returns the size of the longest pattern that matches the token, or nullopt.
+  std::optional<size_t> matched_bytes(const Token& token, size_t field, indexing::Budget& budget);
 
   const Definition& definition_;
   StopWords stop_words_;

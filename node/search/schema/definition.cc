@@ -38,6 +38,10 @@ void read_index_option(ArgumentReader& args, Definition& definition) {
     definition.prefixes = read_short_texts(args, kMostPrefixes);
   } else if (args.consume("STOPWORDS")) {
     definition.stop_words = read_short_texts(args, kMostStopWords);
+  } else if (args.consume("NOSTOPWORDS")) {
+    definition.stop_words.emplace();
+  } else if (args.consume("WITHOFFSETS")) {
+    definition.no_offsets = false;
   } else if (args.consume("LANGUAGE")) {
     definition.language = fold_case(args.name());
     if (!is_known_language(definition.language))

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "node/base/result.h"
+#include "node/search/text/normalize.h"
 
 namespace guccho::search {
 
@@ -30,6 +31,8 @@ struct VectorOptions {
   uint32_t ef_construction = 200;
   uint32_t ef_runtime = 10;
   double epsilon = 0.01;
+
+  bool operator==(const VectorOptions&) const = default;
 };
 
 struct Field {
@@ -47,6 +50,8 @@ struct Field {
   std::optional<char> separator;  // nullopt: a tag is not split
   bool case_sensitive = false;
   VectorOptions vector;
+
+  bool operator==(const Field&) const = default;
 };
 
 struct Definition {
@@ -66,8 +71,12 @@ struct Definition {
   bool no_fields = false;
   bool no_frequencies = false;
   bool max_text_fields = false;
+  bool folds_accents = false;
   std::vector<Field> fields;
 
+  Accents accents() const { return folds_accents ? Accents::kFold : Accents::kKeep; }
+  // Release 0.4.0 cannot read such a definition.
+  bool needs_release_0_5() const { return folds_accents || language == "chinese"; }
   std::optional<size_t> find(std::string_view field_name) const {
     for (size_t i = 0; i < fields.size(); ++i) {
       if (fields[i].name == field_name) return i;

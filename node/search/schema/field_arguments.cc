@@ -68,6 +68,8 @@ bool read_field_option(ArgumentReader& args, Field& field) {
   }
   if (field.type == FieldType::kText && args.consume("WEIGHT")) {
     field.weight = args.real(0, kMostWeight);
+  } else if (field.type == FieldType::kText && args.consume("NOSUFFIXTRIE")) {
+    field.suffix_trie = false;
   } else if (field.type == FieldType::kText && args.consume("PHONETIC")) {
     args.reject_unsupported();
   } else if (field.type == FieldType::kTag && args.consume("SEPARATOR")) {

@@ -39,7 +39,7 @@ struct IndexFlag {
 inline constexpr IndexFlag kIndexFlags[] = {
     {"NOFREQS", &Definition::no_frequencies},        {"NOFIELDS", &Definition::no_fields},
     {"NOOFFSETS", &Definition::no_offsets},          {"NOHL", &Definition::no_highlight},
-    {"MAXTEXTFIELDS", &Definition::max_text_fields},
+    {"MAXTEXTFIELDS", &Definition::max_text_fields}, {"FOLDACCENTS", &Definition::folds_accents},
 };
 
 constexpr unsigned type_bit(FieldType type) {

@@ -6,8 +6,6 @@
 #include <algorithm>
 #include <array>
 
-#include "node/search/text/word_parts.h"
-
 namespace guccho::search {
 namespace {
 
@@ -24,7 +22,8 @@ constexpr size_t kLongestStemmedWord = 256;
 }  // namespace
 
 bool is_known_language(std::string_view language) {
-  return std::ranges::find(kStemmedLanguages, language) != kStemmedLanguages.end();
+  // Chinese has no stems, and every index finds its words.
+  return language == "chinese" || std::ranges::find(kStemmedLanguages, language) != kStemmedLanguages.end();
 }
 
 Stemmer::Stemmer(const std::string& language)
@@ -36,11 +35,6 @@ std::string Stemmer::stem(std::string_view folded_word) {
                                           static_cast<int>(folded_word.size()));
   const auto size = stem == nullptr ? 0 : static_cast<size_t>(sb_stemmer_length(stemmer_.get()));
   return size == 0 ? std::string(folded_word) : std::string(reinterpret_cast<const char*>(stem), size);
-}
-
-std::string Stemmer::stem_of_query(std::string_view folded_word) {
-  const std::vector<std::string> parts = plain_parts(folded_word);
-  return stem(parts.size() == 1 ? parts.front() : folded_word);
 }
 
 }  // namespace guccho::search

@@ -19,8 +19,6 @@ class Stemmer {
   explicit Stemmer(const std::string& language);
 
   std::string stem(std::string_view folded_word);
-  // For a word of a query, which loses the curly quotes or other signs around it.
-  std::string stem_of_query(std::string_view folded_word);
 
  private:
   std::unique_ptr<sb_stemmer, void (*)(sb_stemmer*)> stemmer_;

@@ -4,8 +4,6 @@
 #include <algorithm>
 #include <array>
 
-#include "node/search/text/fold.h"
-
 namespace guccho::search {
 namespace {
 
@@ -19,7 +17,7 @@ static_assert(std::ranges::is_sorted(kDefaultStopWords));
 
 StopWords::StopWords(const Definition& definition) : custom_(definition.stop_words) {
   if (!custom_) return;
-  for (std::string& word : *custom_) word = fold_case(word);
+  for (std::string& word : *custom_) word = normalized(word, definition.accents());
   std::ranges::sort(*custom_);
 }
 

@@ -24,7 +24,7 @@ void Shortlist::compact() {
 std::vector<Neighbor> Shortlist::nearest(size_t k, const DocumentFilter& filter) {
   compact();
   std::vector<Neighbor> found;
-  found.reserve(k);
+  found.reserve(std::min(k, entries_.size()));
   for (const Entry& entry : entries_) {
     if (found.size() >= k && entry.distance > found.back().distance) break;
     if (!filter || filter(entry.id)) found.push_back({entry.id, entry.distance});

@@ -22,11 +22,12 @@ class Patterns {
   struct Compiled {
     Expression::Operator op;
     std::string_view pattern;
+    bool is_wide;  // \w has the letters of all scripts
     std::shared_ptr<const re2::RE2> program;
   };
 
   // Null if the budget has failed.
-  const re2::RE2* compile(Expression::Operator op, std::string_view pattern, Budget& budget);
+  const re2::RE2* compile(Expression::Operator op, std::string_view pattern, bool is_wide, Budget& budget);
 
   std::vector<Compiled> compiled_;
 };

@@ -71,8 +71,8 @@ TEST(SearchIndex, FindsWordsBetweenTypographicCharacters) {
                      {"cafe\u0301", "bc"},
                      {"বাংলা 天安门", "b"},
                      {"half", "c"},
-                     {"exact", ""},
-                     {"\"john\"", "c"}});  // a phrase tells the names john and john’s apart
+                     {"exact", "b"},
+                     {"\"john\"", "ac"}});
 }
 
 TEST(SearchIndex, SplitsTheWordsOfAQueryAtTypographicCharacters) {
@@ -81,12 +81,13 @@ TEST(SearchIndex, SplitsTheWordsOfAQueryAtTypographicCharacters) {
   test.put("b", {{"t", {"red\u00a0wine"}}});
   test.put("c", {{"t", {"red"}}, {"raw", {"red wine"}}});
   test.put("d", {{"raw", {"red—wine"}}});
-  expect_hits(test, {{"Red\u00a0wine", "ab"},
-                     {"red—wine", "abd"},
+  expect_hits(test, {{"Red\u00a0wine", "abcd"},
+                     {"red—wine", "abcd"},
                      {"wine\u00a0of\u00a0spain", "a"},
-                     {"-red\u00a0wine", "cd"},
-                     {"\"red\u00a0wine\"", "b"},
-                     {"red\u00a0wi*", "b"}});
+                     {"-wine\u00a0spain", "bcd"},
+                     {"\"red\u00a0wine\"", "bcd"},
+                     {"wine\u00a0re*", ""},
+                     {"red\u00a0wi*", "abcd"}});
 }
 
 TEST(SearchIndex, FindsDecimalNumbersInText) {

@@ -81,12 +81,15 @@ TEST(SearchParser, Words) {
                     {R"("x the y")", "ordered0(=x =y)"},
                     {R"("the" x)", "and(none x)"},
                     {R"(@t:("users\.u1"))", "=users.u1@1"},
-                    {"xy*|*xy|*xy*|x*|%%xy%%", "or(prefix:xy suffix:xy infix:xy none fuzzy:xy%%)"},
+                    {"xy*|*xy|*xy*|x*|%%xy%%", "or(prefix:xy suffix:xy infix:xy prefix:x fuzzy:xy%%)"},
                     {"@t|u:(x ~y)", "and(x@3 maybe(y@3))"},
                     {"@t:x | @u:y", "or(x@1 y@2)"},
                     {"@t:(x y) => { $weight: 0.5; $slop:2; $inorder:true; }", "ordered2(x@1 y@1)^0.5"},
                 });
-  check({2}, {{"$p", "x|y*"}, {R"(w'x?\*')", R"(wild:x?\*)"}, {"@u:''", "@2"}, {"'x y'", "ordered0(=x =y)"}});
+  check({2}, {{"$p", "or(x|y* ordered0(=x =y))"},
+              {R"(w'x?\*')", R"(wild:x?\*)"},
+              {"@u:''", "@2"},
+              {"'x y'", "ordered0(=x =y)"}});
 }
 
 TEST(SearchParser, DialectsDifferInPrecedence) {
@@ -151,7 +154,7 @@ TEST(SearchParser, ErrorsAndLimits) {
       {"x=>{$size: 1}", "Invalid attribute at offset 5"},
       {"*=>[KNN 1 @v $p]", "query vector blob size (4)"},
       {"*=>[KNN 1 @t $v]", "Expected a VECTOR field"},
-      {"*=>[KNN 100001 @v $v]", "KNN must be an integer from 0 to 100000"},
+      {"*=>[KNN 2147483648 @v $v]", "KNN must be an integer from 0 to 2147483647"},
       {"*=>[KNN 1 @v $v AS n]", "Property `n` already exists in schema"},
       {repeated("(", kMostQueryDepth) + "xy*" + repeated(")", kMostQueryDepth), "prefix:xy"},
       {repeated("-(", 100'000), "exceeds 128 levels of nesting at offset 129"},

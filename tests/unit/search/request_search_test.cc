@@ -150,7 +150,6 @@ TEST_F(SearchCommand, OptionsReachTheQuery) {
 TEST_F(SearchCommand, RefusesWrongArguments) {
   check({
       {"* what", "Unknown argument `what` at position 1"},
-      {"* limit 1 100000", "LIMIT exceeds maximum of 100000"},
       {"* limit 1 0", "Bad arguments for LIMIT: The offset must be 0 when the count is 0"},
       {"* sortby other", "Property `other` not loaded nor in schema"},
       {"* filter t 1 2", "Bad arguments for FILTER: `t` is not a NUMERIC field"},

@@ -260,6 +260,7 @@ void Job::take_follower() {
 }
 
 void Job::answer(std::string_view reply) {
+  if (captures_answer != nullptr) return void(*captures_answer = reply);
   if (errand) return errand->done(*errand, reply);
   if (has_follower()) {
     client->fill_reply(sequence, reply);
@@ -280,7 +281,8 @@ void Job::answer_integer(int64_t number) {
 }
 
 void Job::fail(std::string_view error) {
-  if (errand) return answer(fmt::format("-{}\r\n", error));
+  if (captures_answer != nullptr) worker.stats().errors.record(error);
+  if (errand || captures_answer != nullptr) return answer(fmt::format("-{}\r\n", error));
   if (has_follower()) {
     answer_error(*client, sequence, error);
     return take_follower();

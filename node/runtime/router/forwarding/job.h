@@ -113,6 +113,9 @@ class Job {
   };
   std::optional<Errand> errand;
 
+  // While this is set, an answer goes there and the job goes on. It is for a command that is a part of another one.
+  std::string* captures_answer = nullptr;
+
   bool is_abandoned() const { return client == nullptr && !errand; }
   commands::Caller caller() const;
   // Tells an owner how long the client has been blocked.

@@ -17,8 +17,40 @@ Status check_definition(const SearchJob& search, const Result<Definition>& defin
   if (!definition) return std::unexpected(definition.error());
   // Such a replica would drop the definitions, and could not search after a failover.
   if (!search.job.worker.routes().isolates) return fail("ERR Search needs Guccho 0.4.0 or later on all members");
-  const Status valid = indexer::check_paths(*definition);
+  Status valid = indexer::check_paths(*definition);
+  if (valid && definition->needs_release_0_5())
+    valid = check_release_0_5(search.job, definition->folds_accents ? "FOLDACCENTS" : "LANGUAGE chinese");
   return valid ? search.check_rights(*definition, acl::kRead) : valid;
+}
+
+// JedisCluster sends each change to all primaries, and throws unless all answer OK. The first one has made the change.
+bool may_be_repeated(const SearchJob& search) {
+  const Connection* client = search.job.client;
+  return search.library == ClientLibrary::kJedis && client != nullptr && !client->router &&
+         search.job.worker.routes().shard_slots.size() > 1;
+}
+
+// If a repeated command finds its change made, that is no error.
+Steps change_once(SearchJob& search, ClusterCatalog::Change change, std::function<bool(const Catalog&)> is_made) {
+  const bool tolerates_repeat = may_be_repeated(search);
+  bool was_made = false;
+  const ClusterCatalog::Change checked = [&](const Catalog& catalog) -> Result<CatalogPtr> {
+    was_made = tolerates_repeat && is_made(catalog);
+    return was_made ? fail("ERR The change is made already") : change(catalog);
+  };
+  co_await search.change_catalog(checked);
+  if (was_made) search.status = {};
+}
+
+bool has_fields(const Definition& definition, search::Args args) {
+  Definition bare;
+  bare.key_type = definition.key_type;
+  const Result<Definition> added = with_fields(std::move(bare), args);
+  const auto is_there = [&](const search::Field& field) {
+    const std::optional<size_t> place = definition.find(field.name);
+    return place && definition.fields[*place] == field;
+  };
+  return added && std::ranges::all_of(added->fields, is_there);
 }
 
 // Waits until all shards have built the index. If one lacks the memory, `previous` is restored, or the index dropped.
@@ -50,13 +82,13 @@ Steps delete_page(SearchJob& search, std::string_view index, int& short_pages, i
   std::array<std::string_view, 6> query = {index, "*", "NOCONTENT", "LIMIT", "0", short_pages > 0 ? "100" : "10000"};
   short_pages = std::max(short_pages - 1, 0);
   Cursor result;
-  co_await search.run_query(query, false, result);
+  co_await search.run_query(query, search::QueryKind::kSearch, result);
   if (!search.status && search.status.error().text == indexer::kNoRoomForResult) {
     search.status = {};
     query.back() = "100";
     short_pages = kShortPagesInARow;
     result.rows.reset();
-    co_await search.run_query(query, false, result);
+    co_await search.run_query(query, search::QueryKind::kSearch, result);
   }
   if (search.status) search.status = search.check_rights(*result.definition, acl::kReadWrite);
   if (!search.status) co_return;
@@ -106,7 +138,11 @@ Steps create_index(SearchJob& search) {
   search.status = check_definition(search, definition);
   if (!search.status) co_return;
   const ClusterCatalog::Change create = [&](const Catalog& catalog) { return with_new_index(catalog, *definition); };
-  co_await search.change_catalog(create);
+  const std::function<bool(const Catalog&)> exists = [&](const Catalog& catalog) {
+    const search::DefinitionPtr known = catalog.find(definition->name);
+    return known && arguments_of(*known) == arguments_of(*definition);
+  };
+  co_await change_once(search, create, exists);
   co_await await_build(search, *definition, nullptr);
 }
 
@@ -124,22 +160,30 @@ Steps alter_index(SearchJob& search) {
     altered = std::move(*wider);
     return with_changed_index(catalog, altered);
   };
-  co_await search.change_catalog(alter);
-  co_await await_build(search, altered, previous);
+  const std::function<bool(const Catalog&)> is_altered = [&](const Catalog& catalog) {
+    const search::DefinitionPtr known = catalog.find(args[1]);
+    return known && has_fields(*known, args.subspan(4));
+  };
+  co_await change_once(search, alter, is_altered);
+  if (previous) co_return co_await await_build(search, altered, previous);
+  search.reply.ok();
 }
 
 Steps drop_index(SearchJob& search) {
   const search::Args args = search.job.args;
-  // Older versions of redis-py send an empty argument in place of DD.
-  const bool deletes = args.size() > 2 && !args[2].empty();
-  if (args.size() > 3 || (deletes && !search::same_word(args[2], "DD")))
+  const bool keeps_by_default = search.job.spec->search == commands::SearchAction::kDrop;
+  // Older versions of redis-py send an empty argument for the default.
+  const bool has_option = args.size() > 2 && !args[2].empty();
+  const bool deletes = has_option == keeps_by_default;
+  if (args.size() > 3 || (has_option && !search::same_word(args[2], keeps_by_default ? "DD" : "KEEPDOCS")))
     co_return search.fail("Unknown argument `" + search::excerpt(args.back()) + "`");
   if (deletes) co_await delete_documents(search, args[1]);
   const ClusterCatalog::Change drop = [&](const Catalog& catalog) -> Result<CatalogPtr> {
     if (Status allowed = check_rights_to(search, catalog, args[1]); !allowed) return std::unexpected(allowed.error());
     return without_index(catalog, args[1]);
   };
-  co_await search.change_catalog(drop);
+  const std::function<bool(const Catalog&)> is_gone = [&](const Catalog& catalog) { return !catalog.find(args[1]); };
+  co_await change_once(search, drop, is_gone);
   search.reply.ok();
 }
 
@@ -154,7 +198,12 @@ Steps change_alias(SearchJob& search) {
     using enum search::ExistingAlias;
     return with_alias(catalog, args[1], args[2], action == commands::SearchAction::kAddAlias ? kRefuse : kReplace);
   };
-  co_await search.change_catalog(change);
+  const std::function<bool(const Catalog&)> is_changed = [&](const Catalog& catalog) {
+    const search::DefinitionPtr target = catalog.find(args[1]);
+    return action == commands::SearchAction::kDeleteAlias ? !target
+                                                          : target && target->name == args[2] && args[1] != args[2];
+  };
+  co_await change_once(search, change, is_changed);
   search.reply.ok();
 }
 

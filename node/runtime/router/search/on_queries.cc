@@ -66,7 +66,14 @@ Steps list_indexes(SearchJob& search) {
   for (const auto& [name, definition] : indexes) search.reply.bulk(name);
 }
 
+// The options are Valkey's. The figures here are always those of all shards.
 Steps describe_index(SearchJob& search) {
+  constexpr std::string_view kOptions[] = {"LOCAL",      "PRIMARY",    "CLUSTER",     "ALLSHARDS",
+                                           "SOMESHARDS", "CONSISTENT", "INCONSISTENT"};
+  for (const std::string_view arg : search::Args(search.job.args).subspan(2)) {
+    if (std::ranges::none_of(kOptions, [arg](std::string_view option) { return search::same_word(arg, option); }))
+      co_return search.fail("Unknown argument `" + search::excerpt(arg) + "`");
+  }
   search::Question question{.topic = search::Topic::kFigures, .args = {search.job.args[1]}};
   SearchJob::Answers answers;
   co_await search.ask_shards(std::move(question), answers);
@@ -92,8 +99,13 @@ Steps list_tags(SearchJob& search) {
 Steps query_index(SearchJob& search) {
   Job& job = search.job;
   auto result = std::make_unique<Cursor>();
-  co_await search.run_query(search::Args(job.args).subspan(1), job.spec->search == commands::SearchAction::kAggregate,
-                            *result);
+  auto kind = search::QueryKind::kSearch;
+  if (job.spec->search == commands::SearchAction::kAggregate) kind = search::QueryKind::kAggregate;
+  if (job.spec->search == commands::SearchAction::kHybrid) {
+    kind = search::QueryKind::kHybridText;
+    search.status = check_release_0_5(job, "FT.HYBRID");
+  }
+  co_await search.run_query(search::Args(job.args).subspan(1), kind, *result);
   if (!search.status) co_return;
   if (const std::optional<search::CursorOptions> options = result->request->cursor()) {
     result->options = *options;

@@ -1,6 +1,8 @@
 // Chooses the procedure of an FT command, and gives the command its reply and its statistics.
 #include "node/runtime/router/search/procedures.h"
 
+#include <fmt/core.h>
+
 #include "node/base/clock.h"
 #include "node/indexer/answers.h"
 
@@ -15,6 +17,7 @@ Steps procedure_of(SearchJob& search) {
     case kAlter:
       return alter_index(search);
     case kDrop:
+    case kDropWithDocuments:
       return drop_index(search);
     case kAddAlias:
     case kUpdateAlias:
@@ -26,6 +29,7 @@ Steps procedure_of(SearchJob& search) {
       return list_tags(search);
     case kSearch:
     case kAggregate:
+    case kHybrid:
       return query_index(search);
     case kReadCursor:
     case kDeleteCursor:
@@ -69,7 +73,8 @@ Steps search_command(Job& job, ClusterCatalog& catalog) {
     search.fail(kNoRoomForReply);
   count_call(search, client, nanos_now() - began);
   if (search.status) co_return job.answer(search.output.view());
-  const std::string& error = search.status.error().text;
+  const std::string error =
+      worded_for(search.library, search.status.error().text, job.args.size() > 1 ? job.args[1] : "");
   const std::string_view code = std::string_view(error).substr(0, error.find(' '));
   if (std::ranges::all_of(code, [](char letter) { return letter >= 'A' && letter <= 'Z'; })) co_return job.fail(error);
   // Most errors of search have no code, and some begin with a user's text. That must not become a metric's label.
@@ -77,6 +82,15 @@ Steps search_command(Job& job, ClusterCatalog& catalog) {
   search.output.clear();
   search.reply.error(error);
   job.answer(search.output.view());
+}
+
+Status check_release_0_5(const Job& job, std::string_view feature) {
+  for (const cluster::NodeView& node : job.view().nodes) {
+    if (node.version.lacks_hybrid_search())
+      return fail(
+          fmt::format("ERR {} needs Guccho 0.5.0 or later, which {} lacks", feature, name_of(job.view(), node.id)));
+  }
+  return {};
 }
 
 }  // namespace guccho::runtime::procedures

@@ -1,6 +1,8 @@
 // Asks all shards until their answers cover each slot exactly once, under one catalog.
 #include "node/runtime/router/search/search_job.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 
 #include "node/base/clock.h"
@@ -8,21 +10,26 @@
 #include "node/indexer/answers.h"
 #include "node/resp/reply_reader.h"
 #include "node/runtime/router/fanout/procedures.h"
+#include "node/runtime/router/search/own_shard.h"
 #include "node/runtime/worker/connection/rights.h"
+#include "node/search/schema/arguments.h"
 
 namespace guccho::runtime {
 namespace {
 
 constexpr Millis kLongestQuery = std::chrono::hours(1);
-// A smaller reply fits into the margin below the memory limit.
-constexpr size_t kUncheckedBytes = size_t{64} << 10;
+
+bool is_params(std::string_view arg) {
+  return search::same_word(arg, "PARAMS");
+}
 
 }  // namespace
 
 SearchJob::SearchJob(Job& its_job, ClusterCatalog& its_catalog)
     : job(its_job),
       catalog(its_catalog),
-      reply(output, job.client->resp),
+      library(library_of(*job.client)),
+      reply(output, search_protocol(*job.client)),
       user_(job.client->user),
       began_(monotonic_now()),
       deadline_(began_ + job.time_left()) {}
@@ -103,6 +110,11 @@ Steps SearchJob::parse(search::Question& question, Answers& answers, Status& par
   const uint64_t before = memory_.held();
   const std::function<void()> work = [&] {
     Result<search::ParsedQuestion> result = search::parse_question(question, *known);
+    // Valkey has no dialect 1, so its programs name none. Parameters need dialect 2 in any case.
+    if (!result && question.default_dialect == 1 && std::ranges::any_of(question.args, is_params)) {
+      question.default_dialect = 2;
+      result = search::parse_question(question, *known);
+    }
     if (result) {
       answers.question = std::move(*result);
       return set_deadline(question.topic, answers.question.request);
@@ -131,8 +143,9 @@ Steps SearchJob::collect_answers(search::Question question, Answers& answers) {
     if (status && parsed) {
       const search::RequestPtr& request = answers.question.request;
       const bool needs_statistics = request && request->uses_scores() && search::needs_statistics(request->query());
-      if (needs_statistics) co_await add_statistics(question);
-      if (!needs_statistics || !question.statistics.empty()) co_await ask_with_catalog(question, answers.partials);
+      if (needs_statistics) co_await add_statistics(question, answers.question);
+      if (!needs_statistics || !question.statistics.empty())
+        co_await ask_with_catalog(question, answers.question, answers.partials);
       if (!answers.partials.empty()) break;
     }
     job.renew_deadline();
@@ -144,12 +157,12 @@ Steps SearchJob::collect_answers(search::Question question, Answers& answers) {
   if (!status && monotonic_now() >= deadline_) fail(indexer::kTimeIsUp);
 }
 
-Steps SearchJob::add_statistics(search::Question& question) {
+Steps SearchJob::add_statistics(search::Question& question, const search::ParsedQuestion& parsed) {
   const uint64_t before = memory_.held();
   search::Question about_terms = question;
   about_terms.topic = search::Topic::kStatistics;
   std::vector<std::string> partials;
-  co_await ask_with_catalog(std::move(about_terms), partials);
+  co_await ask_with_catalog(std::move(about_terms), parsed, partials);
   if (partials.empty()) co_return;
   const std::function<void()> work = [&] {
     search::Statistics sum;
@@ -162,8 +175,15 @@ Steps SearchJob::add_statistics(search::Question& question) {
   memory_.hold(before + question.statistics.size());
 }
 
-Steps SearchJob::ask_with_catalog(search::Question question, std::vector<std::string>& partials) {
+Steps SearchJob::ask_with_catalog(search::Question question, const search::ParsedQuestion& parsed,
+                                  std::vector<std::string>& partials) {
   const uint64_t before = memory_.held();
+  if (status && can_ask_own_shard(job, question)) {
+    co_await ask_own_shard(job, question, parsed, deadline_, partials);
+    size_t bytes = 0;
+    for (const std::string& partial : partials) bytes += partial.size();
+    if (!partials.empty()) co_return memory_.hold(before + bytes);
+  }
   for (bool is_first = true; status; is_first = false) {
     question.timeout = std::chrono::ceil<Millis>(deadline_ - monotonic_now());
     if (question.timeout <= Millis(0)) co_return fail(indexer::kTimeIsUp);
@@ -219,22 +239,44 @@ Steps SearchJob::merge(Answers& answers, Cursor& result, uint64_t& missing) {
     if (monotonic_now() >= deadline_) co_return fail(indexer::kTimeIsUp);
     co_await job.yield();
   }
+  if (const int32_t most = job.worker.config().search_max_results; std::cmp_greater(result.rows->ranked_hits(), most))
+    co_return fail(
+        fmt::format("LIMIT exceeds maximum of {}, since the query finds more; see search-max-results", most));
+  result.rows->set_duration(std::chrono::ceil<Micros>(monotonic_now() - began_));
   const std::optional<search::CursorOptions> cursor = result.request->cursor();
   const uint64_t bytes = kReplyCopies * result.rows->reply_bytes(cursor ? cursor->count : SIZE_MAX);
   if (memory_.reserve(bytes) != Grant::kGo) missing = bytes;
 }
 
+// The columns of both sides agree only under one catalog.
+Steps SearchJob::collect_both_sides(search::Args args, Answers& answers) {
+  for (;;) {
+    Answers nearest;
+    search::Question question{.kind = search::QueryKind::kHybridText, .args = {args.begin(), args.end()}};
+    co_await collect_answers(question, answers);
+    question.kind = search::QueryKind::kHybridVector;
+    co_await collect_answers(std::move(question), nearest);
+    std::ranges::move(nearest.partials, std::back_inserter(answers.partials));
+    if (!status || nearest.catalog == answers.catalog) co_return;
+    answers = {};
+  }
+}
+
 // A query that must wait for memory frees its results first, or a crowd of them would leave room for none. It asks the
 // shards again once it holds the memory that it was missing.
-Steps SearchJob::run_query(search::Args args, bool aggregates, Cursor& result) {
+Steps SearchJob::run_query(search::Args args, search::QueryKind kind, Cursor& result) {
   began_ = monotonic_now();
   memory_.release();
   for (uint64_t expected = 0; status;) {
     uint64_t missing = 0;
     {
       Answers answers;
-      search::Question question{.aggregates = aggregates, .args = {args.begin(), args.end()}};
-      co_await collect_answers(std::move(question), answers);
+      if (kind == search::QueryKind::kHybridText) {
+        co_await collect_both_sides(args, answers);
+      } else {
+        search::Question question{.kind = kind, .args = {args.begin(), args.end()}};
+        co_await collect_answers(std::move(question), answers);
+      }
       memory_.hold(memory_.held() - std::min(expected, memory_.held()));
       if (status) co_await merge(answers, result, missing);
     }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/acl/selector.h"
+#include "node/runtime/router/search/client_library.h"
 #include "node/runtime/router/search/cluster_catalog.h"
 #include "node/search/catalog/question.h"
 
@@ -12,6 +13,8 @@ class SearchJob {
  public:
   // A reply is written into the job's buffer, and copied into that of the client.
   static constexpr uint64_t kReplyCopies = 2;
+  // A smaller reply fits into the margin below the memory limit.
+  static constexpr size_t kUncheckedBytes = size_t{64} << 10;
 
   SearchJob(Job& its_job, ClusterCatalog& its_catalog);
 
@@ -22,9 +25,9 @@ class SearchJob {
     std::vector<std::string> partials;
   };
   Steps ask_shards(search::Question question, Answers& answers);
-  // Leaves the whole result of FT.SEARCH or FT.AGGREGATE in `result`, with room for its first reply. `args` begin with
-  // the index's name.
-  Steps run_query(search::Args args, bool aggregates, Cursor& result);
+  // Leaves the whole result of a query command in `result`, with room for its first reply. `args` begin with the
+  // index's name. FT.HYBRID has the kind of its text.
+  Steps run_query(search::Args args, search::QueryKind kind, Cursor& result);
   Steps change_catalog(ClusterCatalog::Change change);
   // Both wait for memory, or fail. `work` runs again after an interruption.
   Steps reserve(uint64_t bytes, std::string_view refusal);
@@ -35,6 +38,7 @@ class SearchJob {
 
   Job& job;
   ClusterCatalog& catalog;
+  const ClientLibrary library;
   Status status;
   resp::Buffer output;
   resp::ReplyWriter reply;
@@ -46,10 +50,12 @@ class SearchJob {
   Steps wait_after(Grant grant, std::string_view refusal);
   Steps parse(search::Question& question, Answers& answers, Status& parsed);
   Steps collect_answers(search::Question question, Answers& answers);
+  Steps collect_both_sides(search::Args args, Answers& answers);
   Steps merge(Answers& answers, Cursor& result, uint64_t& missing);
   // Leaves `partials` empty if a shard has another catalog.
-  Steps ask_with_catalog(search::Question question, std::vector<std::string>& partials);
-  Steps add_statistics(search::Question& question);
+  Steps ask_with_catalog(search::Question question, const search::ParsedQuestion& parsed,
+                         std::vector<std::string>& partials);
+  Steps add_statistics(search::Question& question, const search::ParsedQuestion& parsed);
 
   const std::shared_ptr<const acl::User> user_;
   Instant began_;

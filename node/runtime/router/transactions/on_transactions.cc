@@ -296,16 +296,18 @@ Steps watch(Job& job, Coordinator& coordinator) {
 }
 
 bool may_lead(const ExecJob& exec) {
-  return exec.watched.empty() && !exec.watch && can_be_joined(exec.queue);
+  return exec.watched.empty() && !exec.watch && exec.searches.empty() && can_be_joined(exec.queue);
 }
 
 bool may_follow(const Job& job, const commands::Transaction& transaction) {
-  return job.takes_followers() && !transaction.poisoned && can_be_joined(transaction.queue);
+  return job.takes_followers() && !transaction.poisoned && transaction.searches.empty() &&
+         can_be_joined(transaction.queue);
 }
 
 Steps exec(Job& job, Coordinator& coordinator) {
   job.end_gathering();
   if (!job.followers.empty()) co_await exec_together(job, coordinator);
+  if (job.captures_answer != nullptr) co_return co_await exec_one(job, coordinator);
   while (job.client != nullptr) co_await exec_one(job, coordinator);
 }
 

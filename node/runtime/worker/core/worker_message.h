@@ -42,6 +42,7 @@ struct ExecJob {
   std::optional<Shown> shown = {};
   std::vector<commands::WatchedKey> watched = {};
   commands::Part part = {};
+  std::vector<commands::QueuedSearch> searches = {};
 };
 
 // The queue as another node is sent it, from MULTI to EXEC; and back, null for what does not begin with MULTI.

@@ -270,6 +270,10 @@ struct Way : Check {
       if (way == Forwarder::Way::kLater) return wait_for_outstanding();
       d.plan.forward = way == Forwarder::Way::kAway;
     }
+    if (d.runs_queue && !c.transaction.searches.empty() && (d.plan.forward || !target.refusal)) {
+      d.plan.forward = true;
+      target.spans_primaries |= c.transaction.watch_broken != nullptr;  // a span checks a watch at this node
+    }
     if (d.plan.forward && waits_for_own_messages(c, d)) {
       uses_.waiting.pause_client(c, false);
       return Admitted::kWaits;
@@ -319,7 +323,8 @@ struct OwnState : Check {
   static bool is_long(const commands::Transaction& transaction) {
     constexpr size_t kBytesPerCommand = 128;
     constexpr size_t kLongQueueBytes = size_t{16} << 10;
-    return transaction.queued_bytes + kBytesPerCommand * transaction.queue.size() > kLongQueueBytes;
+    return transaction.queued_bytes + kBytesPerCommand * (transaction.queue.size() + transaction.searches.size()) >
+           kLongQueueBytes;
   }
 
   Admitted check_memory(Connection& c, const Dispatch& d, uint32_t refused_for) const {

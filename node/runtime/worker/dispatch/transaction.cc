@@ -1,6 +1,8 @@
 // Queueing a transaction, planning it, and sending it to where it runs.
 #include "node/runtime/worker/dispatch/transaction.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <set>
 
@@ -73,6 +75,28 @@ std::vector<std::string_view> note_watched(std::vector<commands::WatchedKey>& wa
 
 }  // namespace
 
+// An FT command runs after all others, so no command may follow that would change its result.
+Refusal Transactions::refusal_beside_searches(const commands::Transaction& transaction, const CommandSpec& spec,
+                                              uint32_t flags) const {
+  if (spec.search != commands::SearchAction::kNone) {
+    const bool can_check_watch = transaction.watched_keys.empty() || uses_.router->may_span();
+    return can_check_watch ? Refusal() : Refusal::other("ERR An FT command after WATCH needs router-span-primaries");
+  }
+  const bool is_script = commands::is_script_call(spec);
+  const bool writes = (flags & commands::kWrite) != 0 || (is_script && (flags & commands::kMayReplicate) != 0);
+  if (!writes && spec.role != commands::Role::kSelect) return {};
+  const bool writes_keys = writes && !is_script && !spec.keys.empty();
+  for (const commands::QueuedSearch& earlier : transaction.searches) {
+    // A new index takes in the keys that exist, so its place among their writes does not matter.
+    const commands::SearchAction action = earlier.command.spec->search;
+    if (writes_keys && (action == commands::SearchAction::kCreate || action == commands::SearchAction::kAlter)) continue;
+    return Refusal::other(fmt::format("ERR In a transaction, '{}' runs after the commit, so '{}' cannot follow it; "
+                                      "send it last, or outside of MULTI",
+                                      earlier.command.spec->name, spec.name));
+  }
+  return {};
+}
+
 // Client libraries expect an error at a queued command. phpredis takes any reply to EXEC for an array, and waits.
 Refusal Transactions::refusal_of_spanning(Connection& c, const Target& target) {
   commands::Transaction& t = c.transaction;
@@ -97,6 +121,11 @@ void Transactions::queue_command(Connection& c, const Dispatch& d) {
   }
   QueuedCommand queued{.spec = &spec, .args = {args.begin(), args.end()}};
   for (const std::string& a : queued.args) c.transaction.queued_bytes += a.size();
+  if (const Refusal refusal = refusal_beside_searches(c.transaction, spec, flags)) return refuse(c, &spec, refusal);
+  if (spec.search != commands::SearchAction::kNone) {
+    c.transaction.searches.push_back({std::move(queued), c.transaction.queue.size()});
+    return resp::ReplyWriter(c.replies.target(), c.resp).simple("QUEUED");
+  }
   c.transaction.queue.push_back(std::move(queued));
   c.transaction.flags_of_any |= flags;
   c.transaction.flags_of_all &= (flags & commands::kViewOnly) ? flags | commands::kLoading : flags;
@@ -212,6 +241,7 @@ void Transactions::run_exec(Connection& c, std::span<const std::string_view> arg
   job->effect = has_effect(c.transaction.flags_of_any) && !c.transaction.part.is_about_lock();  // a step waits for no pause
   job->watched = std::move(c.transaction.watched_keys);
   job->part = c.transaction.part;
+  job->searches = std::move(c.transaction.searches);
   if (plan.forward) return forward_exec(c, args[0], std::move(job), target);
   job->on_behalf_of = std::move(*on_behalf_of);
   if (node_.channels.has_monitors() && !c.internal) {
@@ -275,9 +305,14 @@ void Transactions::forward_exec(Connection& c, std::string_view word, std::uniqu
   for (const std::string& denial : exec_denials(c, job->queue)) {
     if (!denial.empty()) return refuse(c, &spec, Refusal::other(exec_abort(denial)));
   }
+  for (const auto& [q, place] : job->searches) {
+    if (const std::string denial = exec_denial(c, *c.user, *q.spec, views_of(q)); !denial.empty())
+      return refuse(c, &spec, Refusal::other(exec_abort(denial)));
+  }
   if (node_.channels.has_monitors()) {
     const std::string who = uses_.executor.monitored_name(c);
     for (const QueuedCommand& q : job->queue) uses_.executor.feed_monitors(who, c.db, views_of(q), *q.spec);
+    for (const auto& [q, place] : job->searches) uses_.executor.feed_monitors(who, c.db, views_of(q), *q.spec);
     uses_.executor.feed_monitors(who, c.db, std::array{word}, spec);
   }
   uses_.router->take_exec(c, std::move(job), target, watches_elsewhere);

@@ -54,6 +54,8 @@ class Transactions {
 
  private:
   // For a client of the router port, whose last queued command has this target.
+  Refusal refusal_beside_searches(const commands::Transaction& transaction, const commands::CommandSpec& spec,
+                                  uint32_t flags) const;
   Refusal refusal_of_spanning(Connection& c, const Target& target);
   void run_watch(Connection& c, const Dispatch& d);
   void run_exec(Connection& c, std::span<const std::string_view> args, const ExecPlan& plan);

@@ -203,6 +203,10 @@ std::string why_script_may_not(NodeState& node, const commands::Caller& caller, 
                                std::span<const std::string_view> args, bool read_only, bool is_stale) {
   if (spec == nullptr) return "ERR Unknown Redis command called from script";
   if (!commands::arity_fits(*spec, args.size())) return "ERR Wrong number of args calling Redis command from script";
+  if (spec->search != commands::SearchAction::kNone) {
+    return "ERR A script cannot run FT commands, since they need all shards. Search first, and pass the keys to the "
+           "script";
+  }
   if (spec->has(commands::kNoScript)) return "ERR This Redis command is not allowed from script";
   if (!spec->has(commands::kStale) && is_stale) return "ERR Can not execute the command on a stale replica";
   const std::string why = denial(node, caller, *spec, args, acl::LogContext::kLua);

@@ -3,6 +3,7 @@
 
 #include "node/base/clock.h"
 #include "node/runtime/worker/upkeep/searches.h"
+#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 namespace {
@@ -68,6 +69,10 @@ Progress Searches::advance(Part& part) {
     part.replies =
         part.query->add(progress ? Result<std::string>(std::move(part.result)) : std::unexpected(progress.error()));
     if (!part.replies) return Progress::kDone;
+  }
+  if (part.query->order().take_partials) {
+    node_.workers.at(part.query->order().reply_to.worker).post([query = part.query] { query->hand_over_partials(); });
+    return Progress::kDone;
   }
   std::optional<std::string> reply = part.query->take_reply();
   if (!reply) return Progress::kBlocked;

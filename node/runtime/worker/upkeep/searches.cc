@@ -78,7 +78,7 @@ void Searches::ask_for_turn(search::Progress progress) {
 void Searches::work_on_indexes() {
   constexpr size_t kBackgroundBudget = 40'000;  // 0.4 ms
   constexpr uint64_t kIndexingNanos = 2'000'000;
-  const indexer::Turn turn{worker_.now(), tentative_, memory_};
+  const indexer::Turn turn{worker_.now(), tentative_, memory_, worker_.config().search_max_document_text};
   const uint64_t began = nanos_now();
   if (memory_.must_give_way()) indexes_.give_up_largest(turn.now);
   const bool had_work = indexes_.has_work(turn.now);
@@ -90,7 +90,9 @@ void Searches::work_on_indexes() {
   ask_for_turn(notes);
   ask_for_turn(indexes_.work(kBackgroundBudget, turn));
   memory_.end_turn();
-  if (had_work) worker_.stats().commands[command_of(search::Topic::kBuild, false)].nanos.add(nanos_now() - began);
+  if (had_work)
+    worker_.stats().commands[command_of(search::Topic::kBuild, search::QueryKind::kSearch)].nanos.add(nanos_now() -
+                                                                                                      began);
 }
 
 void Searches::publish_state() {

@@ -5,7 +5,6 @@
 
 #include "node/search/text/fold.h"
 #include "node/search/text/tokenizer.h"
-#include "node/search/text/word_parts.h"
 
 namespace guccho::search::indexing {
 namespace {
@@ -52,8 +51,9 @@ class Analyzer {
     for (size_t i = 0; i < texts.size(); ++i) {
       if (i > 0) position_ += kValueGap;
       if (texts[i].empty() && field.index_empty) others_.push_back({term(kWordSpace, ""), position_++, text_field});
-      for (const std::string& word : split_words(texts[i])) {
-        if (!contents_.stop_words.contains(word)) words_.push_back({term(kWordSpace, word), position_++, text_field});
+      for (Tokenizer tokens(texts[i], contents_.definition->accents()); const Token* token = tokens.next();) {
+        if (!contents_.stop_words.excludes(*token))
+          words_.push_back({term(kWordSpace, token->text), position_++, text_field});
       }
     }
   }
@@ -77,7 +77,6 @@ class Analyzer {
   void add_stems(Occurrences word) {
     if (std::ranges::none_of(word, [&](Occurrence use) { return stemmed_.test(use.text_field); })) return;
     const std::string_view text = contents_.dictionary[word.front().term].text();
-    for (const std::string& part : plain_parts(text)) add_stem(word, contents_.stemmer.stem(part));
     if (text.size() < kShortestStemmedWord) return;
     if (const std::string stem = contents_.stemmer.stem(text); stem != text) add_stem(word, stem);
   }

@@ -11,7 +11,8 @@
 namespace guccho::search::indexing {
 namespace {
 
-static_assert(kMostDocumentText / 2 + kMostDocumentValues * (kValueGap + 1) < 1U << Occurrence::kPositionBits);
+// The densest text is a letter and a symbol of two bytes in turn.
+static_assert(kMostDocumentText / 3 * 2 + kMostDocumentValues * (kValueGap + 1) < 1U << Occurrence::kPositionBits);
 
 Status check_value(const Field& field, std::string_view value) {
   if (field.type == FieldType::kVector) return check_vector(field.vector, value);

@@ -53,7 +53,7 @@ class Planner {
   ConditionPtr translate(const Word& word) {
     const Pattern& pattern = word.pattern;
     if (pattern.kind != Pattern::Kind::kExact) {
-      return any_term(kWordSpace, {{pattern.kind, fold_case(pattern.text), pattern.distance}}, words_.fields_of(word));
+      return any_term(kWordSpace, {pattern}, words_.fields_of(word));
     }
     Conditions forms;
     for (auto& [name, fields] : words_.forms_of(word)) {

@@ -1,8 +1,6 @@
 // Stems the words of a query.
 #include "node/search/index/execution/word_expander.h"
 
-#include "node/search/text/fold.h"
-
 namespace guccho::search::indexing {
 
 WordExpander::WordExpander(Contents& contents, const Query& query) : contents_(contents) {
@@ -25,12 +23,12 @@ TextFields WordExpander::fields_of(const Word& word) const {
 }
 
 std::vector<WordExpander::Form> WordExpander::forms_of(const Word& word) {
-  const std::string text = fold_case(word.pattern.text);
+  const std::string& text = word.pattern.text;
   std::vector<Form> forms{{term_name(kWordSpace, text), fields_of(word)}};
   const TextFields stemmed = forms.front().fields & stemmed_;
   if (word.verbatim || stemmed.none()) return forms;
 
-  const std::string stem = (other_language_ ? *other_language_ : contents_.stemmer).stem_of_query(text);
+  const std::string stem = (other_language_ ? *other_language_ : contents_.stemmer).stem(text);
   forms.push_back({term_name(kStemSpace, stem), stemmed});
   if (stem != text) forms.push_back({term_name(kWordSpace, stem), stemmed});
   return forms;

@@ -28,7 +28,10 @@ Layout read_get_arguments(Call& call, const OnPath& on_path) {
   for (size_t i = 2; i < call.c.argc() && !call.budget.failed(); ++i) {
     const auto is = [&](std::string_view word) { return commands::equals_ignore_case(word, call.c.arg(i)); };
     const auto* option = std::ranges::find_if(kOptions, [&](const auto& each) { return is(each.first); });
-    if (option == std::end(kOptions)) {
+    // A member may be named format, so the option needs its value.
+    if (is("format") && i + 1 < call.c.argc() && commands::equals_ignore_case("string", call.c.arg(i + 1))) {
+      ++i;
+    } else if (option == std::end(kOptions)) {
       if (!is("noescape")) on_path(i);
     } else if (++i < call.c.argc()) {
       layout.*option->second = call.c.arg(i);

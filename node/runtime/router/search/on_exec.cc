@@ -1,0 +1,36 @@
+// A transaction with FT commands. They run after its commit, and their replies take their places among the others.
+#include <fmt/core.h>
+
+#include "node/resp/reply_reader.h"
+#include "node/runtime/router/search/procedures.h"
+
+namespace guccho::runtime::procedures {
+
+Steps exec_with_searches(Job& job, ClusterCatalog& catalog, Procedure exec) {
+  const std::vector<commands::QueuedSearch>& searches = job.exec->searches;
+  std::string others = "*0\r\n";
+  job.captures_answer = &others;
+  if (!job.exec->queue.empty() || !job.exec->watched.empty()) co_await exec(job);
+  job.captures_answer = nullptr;
+  if (!others.starts_with('*') || others.starts_with("*-")) co_return job.answer(others);
+
+  resp::Elements replies(others);
+  const size_t count = replies.left();
+  std::string whole = fmt::format("*{}\r\n", count + searches.size());
+  for (const auto& [command, place] : searches) {
+    if (job.client == nullptr) co_return;
+    while (replies.left() != 0 && count - replies.left() < place) whole += replies.next();
+    std::string reply;
+    job.captures_answer = &reply;
+    job.set_command(*command.spec, views_of(command), Slot());
+    job.renew_deadline();
+    co_await search_command(job, catalog);
+    job.captures_answer = nullptr;
+    whole += has_room_for(2 * reply.size() + whole.size()) || whole.size() + reply.size() < SearchJob::kUncheckedBytes
+                 ? reply
+                 : fmt::format("-{}\r\n", kNoRoomForReply);
+  }
+  job.answer(whole += replies.rest());
+}
+
+}  // namespace guccho::runtime::procedures
