@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "node/base/words.h"
 #include "node/base/crc.h"
 
 namespace guccho::rdb {
@@ -93,7 +94,10 @@ void Reader::pass(size_t bytes) {
 }
 
 std::unexpected<Error> Reader::at_offset(const Error& error) const {
-  return fail(fmt::format("rdb: offset {}: {}", offset_, error.text));
+  constexpr size_t kMaxShownKey = 100;
+  const bool names_key = state_ == State::kOwn && !record_.key.empty();
+  return fail(fmt::format("rdb: offset {}: {}{}", offset_, error.text,
+                          names_key ? ", in the key " + quote_word(record_.key.substr(0, kMaxShownKey)) : ""));
 }
 
 Status Reader::read_unit(Input& in) {

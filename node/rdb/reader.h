@@ -20,6 +20,11 @@ namespace guccho::rdb {
 struct ModuleData {
   std::string type;                // nine letters, such as "MBbloom--"
   std::optional<std::string> key;  // nothing: data beside the keys, such as index definitions
+  std::string first_text = {};     // if it is short. In Redis' search module it is the name of the first index
+
+  bool has_search_indexes() const;
+  // A clause for a message.
+  std::string description() const;
 };
 
 // Receives what was read, in the order of the stream. An error stops the reader and is what feed() returns.
@@ -182,6 +187,8 @@ class Reader {
   struct Module {
     ModuleData data;
     bool has_content = false;
+    bool has_had_text = false;
+    bool keeps_text = false;  // the string that is being read
     uint64_t string_left = 0;
   };
   Module module_;

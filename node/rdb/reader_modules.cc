@@ -2,7 +2,9 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <utility>
 
+#include "node/base/words.h"
 #include "node/rdb/modules.h"
 #include "node/rdb/reader.h"
 
@@ -29,8 +31,22 @@ uint64_t read_string_head(Input& in) {
 
 }  // namespace
 
+bool ModuleData::has_search_indexes() const {
+  constexpr std::string_view kOfSearch[] = {"ft_index0", "scdtype00", "Vk-Search", "SchMgr-VS"};
+  return !key && std::ranges::count(kOfSearch, type) != 0;
+}
+
+std::string ModuleData::description() const {
+  if (!has_search_indexes()) return "data of the module type " + type;
+  const std::string name = type == "ft_index0" ? first_text.substr(0, first_text.find('\0')) : "";
+  return fmt::format("search indexes{} of the module type {}",
+                     name.empty() ? "" : ", such as " + quote_word(name) + ",", type);
+}
+
 Status RecordSink::module_data(const ModuleData& data) {
-  return fail(fmt::format("data of the module type {} is not supported", data.type));
+  return fail(fmt::format(
+      "{} cannot be read. `guccho restore --skip-modules` takes the other keys from such a file{}", data.description(),
+      data.has_search_indexes() ? ", and `guccho import` copies indexes from a running server" : ""));
 }
 
 Status Reader::read_module_head(Input& in, bool has_key) {
@@ -56,11 +72,14 @@ Status Reader::read_module_head(Input& in, bool has_key) {
 Status Reader::read_module_field(Input& in) {
   if (module_.string_left != 0) {
     constexpr uint64_t kPiece = 16 << 10;
-    module_.string_left -= in.take(std::min(module_.string_left, kPiece)).size();
+    const std::string_view piece = in.take(std::min(module_.string_left, kPiece));
+    module_.string_left -= piece.size();
+    if (module_.keeps_text) module_.data.first_text += piece;
     return {};
   }
   const auto tag = static_cast<ModuleTag>(in.length());
   if (!in.whole()) return {};
+  const bool is_plain_string = tag == ModuleTag::kString && (Input(in).u8() >> 6) != 3;
   uint64_t content = 0;
   switch (tag) {
     case ModuleTag::kEnd:
@@ -83,7 +102,10 @@ Status Reader::read_module_field(Input& in) {
   }
   if (!in.whole()) return {};
   module_.has_content |= content != 0;
-  if (tag == ModuleTag::kString) module_.string_left = content;
+  if (tag != ModuleTag::kString) return {};
+  constexpr uint64_t kMaxKeptText = 128;
+  module_.keeps_text = !std::exchange(module_.has_had_text, true) && is_plain_string && content <= kMaxKeptText;
+  module_.string_left = content;
   return {};
 }
 

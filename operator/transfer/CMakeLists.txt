@@ -11,6 +11,7 @@ guccho_library(guccho_transfer
           import/compare.cc import/copy.cc import/digests.cc import/follower.cc import/import.cc import/inflow.cc
           import/replay.cc import/takeover.cc
           import/admission.cc import/batch.cc import/checkpoint.cc import/followers.cc import/refill.cc import/rewind.cc
+          import/fetched_keys.cc import/foreign_indexes.cc import/index_info.cc keys/log_origin.cc
           import/source_catalogs.cc import/source_checks.cc import/stream_cursor.cc target/claim_rules.cc
   DEPS guccho_transfer_client guccho_transfer_store guccho_commands guccho_rdb guccho_types guccho_search
        guccho_indexer)

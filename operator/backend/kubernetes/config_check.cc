@@ -18,14 +18,29 @@ namespace guccho::ops::kubernetes {
 namespace {
 
 // Directives that nodes of an earlier release refuse, each with the release that added it.
-constexpr std::array<std::pair<const char*, const char*>, 20> kLaterDirectives = {
-    {{"await-data", "0.2.0"},          {"router-retry-writes", "0.2.0"},    {"router-span-primaries", "0.2.0"},
-     {"memory-limit", "0.2.0"},        {"live-settings-file", "0.2.0"},     {"cluster-announce-machine", "0.3.0"},
-     {"cluster-voters", "0.3.0"},      {"pipeline-order", "0.3.0"},         {"router-atomic-commands", "0.4.0"},
-     {"search-timeout", "0.4.0"},      {"search-default-dialect", "0.4.0"}, {"metrics-key-names", "0.4.0"},
-     {"sentinel-names", "0.4.0"},      {"sentinel-host", "0.4.0"},          {"sentinel-port", "0.4.0"},
-     {"sentinel-password", "0.4.0"},   {"set-aside-copies", "0.4.0"},       {"set-aside-max-age", "0.4.0"},
-     {"set-aside-max-bytes", "0.5.0"}, {"aof-load-wrong-checksum", "0.5.0"}}};
+constexpr std::array<std::pair<const char*, const char*>, 22> kLaterDirectives = {
+    {{"await-data", "0.2.0"},
+     {"router-retry-writes", "0.2.0"},
+     {"router-span-primaries", "0.2.0"},
+     {"memory-limit", "0.2.0"},
+     {"live-settings-file", "0.2.0"},
+     {"cluster-announce-machine", "0.3.0"},
+     {"cluster-voters", "0.3.0"},
+     {"pipeline-order", "0.3.0"},
+     {"router-atomic-commands", "0.4.0"},
+     {"search-timeout", "0.4.0"},
+     {"search-default-dialect", "0.4.0"},
+     {"metrics-key-names", "0.4.0"},
+     {"sentinel-names", "0.4.0"},
+     {"sentinel-host", "0.4.0"},
+     {"sentinel-port", "0.4.0"},
+     {"sentinel-password", "0.4.0"},
+     {"set-aside-copies", "0.4.0"},
+     {"set-aside-max-age", "0.4.0"},
+     {"set-aside-max-bytes", "0.5.0"},
+     {"aof-load-wrong-checksum", "0.5.0"},
+     {"search-max-results", "0.5.0"},
+     {"search-max-document-text", "0.5.0"}}};
 
 // Nothing: the release of spec.image is not known.
 std::optional<VersionNumbers> release_of_nodes(const RedisCluster& cluster) {

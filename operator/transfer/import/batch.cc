@@ -35,7 +35,7 @@ CheckpointedBatch::CheckpointedBatch(Feed& feed, Copy& copy, const SlotSet& slot
 
 void CheckpointedBatch::add_checkpoint(Part& part, bool is_exact) {
   Checkpoint checkpoint = at_;
-  checkpoint.is_exact = is_exact;
+  checkpoint.is_exact &= is_exact;
   send_checkpoint(feed_, *part.shard, part.db, slots_, checkpoint.str());
 }
 

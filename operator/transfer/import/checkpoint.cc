@@ -76,7 +76,8 @@ SourceState SourceState::read(std::string_view info, UnixMillis now) {
   SourceState out{.process = text("run_id"),
                   .is_replica = text("role") == "slave",
                   .position = {text("master_replid"), number_in(text("master_repl_offset"))},
-                  .fork = {text("master_replid2"), number_in(text("second_repl_offset")) - 1}};
+                  .fork = {text("master_replid2"), number_in(text("second_repl_offset")) - 1},
+                  .origin = origin_in_info(info)};
   // The uptime is a difference of whole seconds, so it may be one too high.
   if (const std::string uptime = text("uptime_in_seconds"); !uptime.empty())
     out.started_by = now - std::chrono::seconds(number_in(uptime) - 1);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/commands/slot_notes.h"
+#include "operator/transfer/keys/log_origin.h"
 #include "operator/transfer/keys/sync.h"
 #include "operator/transfer/shard.h"
 
@@ -54,6 +55,7 @@ struct SourceState {
   Position position = {};
   Position fork = {};                    // the previous history, and the offset at which the server left it
   std::vector<std::string> owners = {};  // the node IDs of its cluster's primaries with slots
+  LogOrigin origin = LogOrigin::kUnknown;
 
   static SourceState read(std::string_view info, UnixMillis now);
 };

@@ -9,6 +9,7 @@
 #include "node/base/clock.h"
 #include "node/commands/text.h"
 #include "node/resp/parser.h"
+#include "operator/transfer/import/foreign_indexes.h"
 #include "operator/transfer/import/source_checks.h"
 #include "operator/transfer/keys/dump.h"
 
@@ -146,7 +147,9 @@ Status Follower::follow(const std::stop_token& stop) {
   Result<SourceState> state = ask_state();
   if (Status checked = state ? check_offset() : error_of(state); !checked || slots_.empty()) return checked;
 
-  Refill refill({target_, copy_, *feed_, attempt_, stop}, slots_, *state, link->name());
+  foreign_catalog_.reset();
+  if (Status read = state->origin != LogOrigin::kGuccho ? read_indexes() : Status(); !read) return read;
+  Refill refill({target_, copy_, *feed_, attempt_, stop}, slots_, *state, link->name(), foreign_catalog_);
   const std::vector<SlotsAt> checkpoints = copy_.checkpoints(slots_);
   const bool resumes = can_resume(checkpoints, slots_, *state);
   const Position from = resumes ? checkpoints.front().checkpoint.position : Position();
@@ -174,8 +177,33 @@ Status Follower::follow(const std::stop_token& stop) {
   Inflow inflow(std::move(*link));
   Status ready = answer->is_full ? copy_snapshot(refill, inflow, answer->position, stop) : resume();
   if (!ready || slots_.empty()) return ready;
-  cursor_.emplace(*feed_, copy_, copy_.checkpoints(slots_), *state);
+  // The definitions may have changed before the stream's first command.
+  if (Status copied = foreign_catalog_ ? copy_indexes() : Status(); !copied) return copied;
+  std::function<Status()> on_change = foreign_catalog_ ? std::function([this] { return copy_indexes(); }) : nullptr;
+  cursor_.emplace(*feed_, copy_, copy_.checkpoints(slots_),
+                  StreamCursor::Source{*state, *control_, std::move(on_change)});
   return follow_stream(inflow);
+}
+
+Status Follower::read_indexes() {
+  const Result<std::optional<ForeignIndexes>> indexes = read_foreign_indexes(*control_);
+  if (!indexes || !*indexes) return status_of(indexes);
+  const Result<SkippedModules> skipped = (*indexes)->judge(control_->name(), copy_.order().skips_modules);
+  if (!skipped) return attempt_.give_up(skipped.error().text);
+  if (std::exchange(unreadable_indexes_, (*indexes)->unreadable) != unreadable_indexes_) copy_.note_skipped(*skipped);
+  const size_t count = (*indexes)->catalog->contents().indexes.size();
+  if (!foreign_catalog_ && count != 0) {
+    attempt_.progress().say(fmt::format(
+        "copying {} index definitions. FT.INFO does not show aliases, so add them after the cutover", count));
+  }
+  foreign_catalog_ = (*indexes)->catalog;
+  return {};
+}
+
+Status Follower::copy_indexes() {
+  if (Status read = read_indexes(); !read) return read;
+  feed_->add_indexes(foreign_catalog_->encoded());
+  return feed_->status();
 }
 
 Status Follower::check_slots() {

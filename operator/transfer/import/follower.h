@@ -40,6 +40,8 @@ class Follower {
   Result<SourceState> ask_state();
   Status copy_snapshot(Refill& refill, Inflow& inflow, const Position& position, const std::stop_token& stop);
   Status copy_by_scan(Refill& refill);
+  Status read_indexes();
+  Status copy_indexes();
   Status resume();
   Status follow_stream(Inflow& inflow);
   Status apply_commands(Inflow& inflow);
@@ -55,6 +57,8 @@ class Follower {
   std::optional<Connection> control_;  // to the primary
   std::vector<std::string> owners_;    // the node IDs of all primaries with slots
   SlotSet slots_;
+  search::CatalogPtr foreign_catalog_;  // null: the source is Guccho, or does not tell its indexes
+  std::vector<std::string> unreadable_indexes_;
   std::optional<StreamCursor> cursor_;  // while the stream is followed
   int full_syncs_ = 0;                  // since the link was last steady
   bool has_synced_fully_ = false;       // in this call of follow()

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "node/base/clock.h"
+#include "node/commands/log_notes.h"
 #include "operator/transfer/import/batch.h"
 #include "operator/transfer/import/source_checks.h"
 #include "operator/transfer/keys/dump.h"
@@ -14,8 +15,13 @@
 
 namespace guccho::transfer {
 
-Refill::Refill(Parts parts, const SlotSet& slots, SourceState source, std::string name)
-    : parts_(std::move(parts)), slots_(slots), source_(std::move(source)), name_(std::move(name)), began_(wall_now()) {}
+Refill::Refill(Parts parts, const SlotSet& slots, SourceState source, std::string name, search::CatalogPtr indexes)
+    : parts_(std::move(parts)),
+      slots_(slots),
+      source_(std::move(source)),
+      name_(std::move(name)),
+      foreign_indexes_(std::move(indexes)),
+      began_(wall_now()) {}
 
 // An error of the feed ends the attempt. After any other error, the follower asks its source again.
 Status Refill::at_target(const Status& status) const {
@@ -51,7 +57,8 @@ Status Refill::begin_census() {
   rooms_ = std::move(*rooms);
   census_ = std::make_shared<Census>(slots_, packing_of(rooms_));
   census_->skip_modules(parts_.copy.order().skips_modules);
-  return {};
+  census_->ignore_search_indexes(foreign_indexes_ != nullptr);
+  return foreign_indexes_ ? census_->aux(commands::kCatalogField, foreign_indexes_->encoded()) : Status();
 }
 
 Status Refill::download(Inflow& inflow, const Position& position) {
@@ -71,7 +78,8 @@ Status Refill::download(Inflow& inflow, const Position& position) {
 
 Status Refill::scan(Connection& server) {
   if (Status begun = begin_census(); !begun) return begun;
-  const Result<SkippedModules> indexes = check_search_indexes(server, parts_.copy.order().skips_modules);
+  const Result<SkippedModules> indexes =
+      foreign_indexes_ ? SkippedModules() : check_hidden_indexes(server, parts_.copy.order().skips_modules);
   ScanRecorder recorder([&](std::string_view bytes) { return data_.append(bytes); });
   const auto advanced = [&](size_t count) { parts_.attempt.progress().add(count); };
   Status scanned = indexes ? scan_keys(server, *census_, advanced, &recorder) : error_of(indexes);
@@ -144,6 +152,7 @@ Status Refill::write_to(Feed& feed) {
   // A scan may return a key twice.
   KeyWriter writer(feed, slots_, inflow_ != nullptr ? KeyWriter::Keys::kAbsent : KeyWriter::Keys::kMayRepeat);
   writer.skip_modules(parts_.copy.order().skips_modules);
+  writer.ignore_search_indexes(foreign_indexes_ != nullptr);
   const Status status = read_data(writer);
   writer.flush();
   if (status) return feed.settle();
@@ -175,7 +184,7 @@ Status Refill::replace() {
   if (!status) return status;
   if (held != 0) feed.clear(slots_);
   if (slots_.size() == kSlotCount) feed.add_to_all(Words{"FUNCTION", "FLUSH"});
-  if (census_->catalog()->stamp().version == 0) feed.add_indexes("");
+  if (census_->catalog()->stamp().version == 0 || foreign_indexes_) feed.add_indexes(census_->catalog()->encoded());
   status = write_to(feed);
   data_ = {};
   if (status) status = store_checkpoint(feed, copy, slots_, checkpoint().str());

@@ -16,8 +16,9 @@ class Refill {
     Attempt& attempt;
     std::stop_token stop;
   };
-  // `slots` may shrink until replace() is called. `name` is the source's address.
-  Refill(Parts parts, const SlotSet& slots, SourceState source, std::string name);
+  // `slots` may shrink until replace() is called. `name` is the source's address. `indexes` are those of a source
+  // that is not Guccho, or null.
+  Refill(Parts parts, const SlotSet& slots, SourceState source, std::string name, search::CatalogPtr indexes);
 
   // Fails if the source went back in time. Before a download, this spares the source a snapshot.
   Status check_rewind();
@@ -41,6 +42,7 @@ class Refill {
   const SlotSet& slots_;
   const SourceState source_;
   const std::string name_;
+  const search::CatalogPtr foreign_indexes_;
   const UnixMillis began_;
   std::vector<Room> rooms_;
   std::shared_ptr<Census> census_;

@@ -65,7 +65,9 @@ Result<Replay::Outcome> Replay::apply(const commands::CommandSpec* spec, Argumen
     return fail(fmt::format("the source has run SORT of {} with BY or GET, which needs a target of one primary",
                             quoted_key(command[1])));
   }
-  if (ours == keys_.size() && is_one_shard) {
+  if (const auto translated = translate(origin_, *spec, command); !translated.empty()) {
+    for (const std::vector<std::string_view>& each : translated) write(first, each);
+  } else if (ours == keys_.size() && is_one_shard) {
     const std::vector<std::string_view> shorter = commands::without_producer(command);
     write(first, shorter.empty() ? command : shorter);
   } else if (!spec->for_one_key.empty()) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/commands/command.h"
+#include "operator/transfer/keys/log_origin.h"
 #include "operator/transfer/target/feed.h"
 
 namespace guccho::transfer {
@@ -25,6 +26,7 @@ class Replay {
   Result<Outcome> apply(const commands::CommandSpec* spec, Arguments command, const SlotSet& slots);
   // Keys that do not pass count as outside of the slots.
   void set_filter(std::function<bool(std::string_view key)> filter) { filter_ = std::move(filter); }
+  void set_origin(LogOrigin origin) { origin_ = origin; }
   void select(Database db) { db_ = db; }
   Database database() const { return db_; }
 
@@ -42,6 +44,7 @@ class Replay {
   Feed& feed_;
   CheckpointedBatch* batch_;
   Database db_;
+  LogOrigin origin_ = LogOrigin::kGuccho;
   std::function<bool(std::string_view)> filter_;
   std::vector<commands::KeyPosition> keys_;
 };

@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include "node/resp/reply_reader.h"
 #include "operator/transfer/keys/dump.h"
 
 namespace guccho::transfer {
@@ -22,22 +21,16 @@ Status check_apart(const std::string& node, const std::string& history, const Cl
   return {};
 }
 
-Result<SkippedModules> check_search_indexes(Connection& server, bool skips) {
+Result<SkippedModules> check_hidden_indexes(Connection& server, bool skips) {
   const Result<std::optional<int64_t>> own = count_guccho_indexes(server);
   if (!own) return error_of(own);
   if (own->has_value()) return SkippedModules();  // the scan copies them
-  const Result<std::string_view> listed = server.call({"FT._LIST"});
-  if (!listed && is_reply(listed.error(), "ERR unknown")) return SkippedModules();
-  if (!listed && !is_reply(listed.error(), "NOPERM") && !is_reply(listed.error(), "ERR")) return error_of(listed);
-  uint64_t count = listed ? static_cast<uint64_t>(resp::Elements(*listed).left()) : 0;
-  if (!listed) {
-    const Result<std::string_view> info = server.call({"INFO", "everything"});
-    if (!info) return error_of(info);
-    const std::string_view number = info_field(*info, "search_number_of_indexes");
-    if (number.empty() && info->contains("module:name=search") && !skips)
-      return module_refusal(fmt::format("{} refuses FT._LIST, and may have search indexes", server.name()));
-    count = static_cast<uint64_t>(number_in(number));
-  }
+  const Result<std::string_view> info = server.call({"INFO", "everything"});
+  if (!info) return error_of(info);
+  const std::string_view number = info_field(*info, "search_number_of_indexes");
+  if (number.empty() && info->contains("module:name=search") && !skips)
+    return module_refusal(fmt::format("{} refuses FT._LIST, and may have search indexes", server.name()));
+  const auto count = static_cast<uint64_t>(number_in(number));
   if (count == 0) return SkippedModules();
   if (skips) return SkippedModules{.records = count, .names = {"search"}};
   return module_refusal(fmt::format("{} has {} index definitions of the module search", server.name(), count));

@@ -11,7 +11,7 @@ namespace guccho::transfer {
 Status check_apart(const std::string& node, const std::string& history, const Cluster& target,
                    const std::vector<Shard>& shards, Attempt& attempt);
 
-// The search module keeps its index definitions outside of keys. Fails if the server has some, unless `skips`.
-Result<SkippedModules> check_search_indexes(Connection& server, bool skips);
+// For a server that does not answer FT._LIST. Fails if it may have index definitions, unless `skips`.
+Result<SkippedModules> check_hidden_indexes(Connection& server, bool skips);
 
 }  // namespace guccho::transfer

@@ -4,8 +4,10 @@
 #include <algorithm>
 
 #include "node/base/clock.h"
+#include "node/commands/dialects.h"
 #include "node/commands/log_notes.h"
 #include "node/commands/text.h"
+#include "operator/transfer/import/foreign_indexes.h"
 
 namespace guccho::transfer {
 namespace {
@@ -37,27 +39,57 @@ bool trims_any_of(Arguments command, const SlotSet& slots) {
 
 }  // namespace
 
-StreamCursor::StreamCursor(Feed& feed, Copy& copy, const std::vector<SlotsAt>& start, const SourceState& source)
-    : feed_(feed), copy_(copy), at_(start.front().checkpoint), ahead_(start.begin(), start.end()) {
-  at_.position.history = source.position.history;
-  at_.node = source.node;
-  at_.process = source.process;
+StreamCursor::StreamCursor(Feed& feed, Copy& copy, const std::vector<SlotsAt>& start, Source source)
+    : feed_(feed),
+      copy_(copy),
+      control_(source.control),
+      origin_(source.state.origin),
+      copy_indexes_(std::move(source.copy_indexes)),
+      at_(start.front().checkpoint),
+      ahead_(start.begin(), start.end()) {
+  at_.position.history = source.state.position.history;
+  at_.node = source.state.node;
+  at_.process = source.state.process;
   replay_.select(at_.db);
+  replay_.set_origin(origin_);
   include_reached_slots();
 }
 
 void StreamCursor::include_reached_slots() {
-  for (; !ahead_.empty() && ahead_.front().checkpoint.position.offset <= offset() && commit(); ahead_.pop_front())
+  for (; !ahead_.empty() && ahead_.front().checkpoint.position.offset <= offset() && (commit() || feed_.status());
+       ahead_.pop_front())
     reached_ |= ahead_.front().slots;
+}
+
+Result<Replay::Outcome> StreamCursor::pass_module_command(Arguments command) {
+  const IndexCommand kind = copy_indexes_ ? classify_index_command(command) : IndexCommand::kNone;
+  if (kind == IndexCommand::kDeletesDocuments) return Replay::Outcome::kSpansFollowers;  // a new copy lacks them
+  if (kind == IndexCommand::kChangesDefinition) {
+    have_indexes_changed_ = true;
+    return Replay::Outcome::kDone;
+  }
+  if (!copy_.order().skips_modules && kind != IndexCommand::kChangesAlias)
+    return module_refusal("the source has run " + quoted_key(command[0]));
+  const size_t name_end = kind == IndexCommand::kChangesAlias ? std::string_view::npos : command[0].find('.');
+  copy_.note_skipped({.commands = 1, .names = {std::string(command[0].substr(0, name_end))}});
+  return Replay::Outcome::kDone;
+}
+
+// A run that resumed at such a checkpoint would not know which keys are ahead.
+void StreamCursor::set_exactness() {
+  if (std::exchange(at_.is_exact, !fetched_.any()) != at_.is_exact) stored_everywhere_ = -1;
 }
 
 Result<Replay::Outcome> StreamCursor::replay(const commands::CommandSpec* spec, Arguments command, size_t bytes) {
   const bool skips_modules = copy_.order().skips_modules;
-  if (spec == nullptr && command[0].contains('.')) {
-    if (!skips_modules) return module_refusal("the source has run " + quoted_key(command[0]));
-    copy_.note_skipped({.commands = 1, .names = {std::string(command[0].substr(0, command[0].find('.')))}});
-    return Replay::Outcome::kDone;
-  }
+  if (commands::writes_module_data(command)) return pass_module_command(command);
+  fetched_.note_stream_at(offset());
+  const bool is_fetched = spec != nullptr && fetched_.take(*spec, command, replay_.database(), reached_,
+                                                           has_foreign_meaning(origin_, spec, command));
+  set_exactness();
+  if (is_fetched) return Replay::Outcome::kDone;
+  // Redis drops its indexes with its keys.
+  have_indexes_changed_ |= copy_indexes_ && spec != nullptr && spec->keys.empty() && spec->has(commands::kWrite);
   // These slots have left the primary and come back, so a new follower must copy them.
   if (trims_any_of(command, reached_)) return Replay::Outcome::kSpansFollowers;
   // The feed tolerates the RENAME of a key that was left out, but a transaction would stop there.
@@ -84,10 +116,25 @@ Result<Replay::Outcome> StreamCursor::apply(const commands::CommandSpec* spec, A
   return outcome;
 }
 
+// A refusal that would come again ends the import. After any other error the follower connects again.
+Status StreamCursor::ask_source() {
+  if (!source_status_ || (!fetched_.has_due() && !have_indexes_changed_)) return source_status_;
+  batch_.leave_transactions();
+  if (fetched_.has_due()) source_status_ = fetched_.fetch(control_, feed_, reached_);
+  if (!source_status_ && is_reply(source_status_.error(), "") && !is_passing_refusal(source_status_.error())) {
+    feed_.fail_with(fail(source_status_.error().text +
+                         ". After a JSON write in Valkey, the import reads the key by DUMP, PTTL and PEXPIRETIME"));
+  }
+  if (source_status_ && std::exchange(have_indexes_changed_, false)) source_status_ = copy_indexes_();
+  return source_status_;
+}
+
 Status StreamCursor::commit() {
   commands_ = 0;
-  if (std::exchange(committed_, offset()) == offset()) return feed_.status();
-  return batch_.commit(CheckpointedBatch::Shards::kWritten);
+  if (std::exchange(committed_, offset()) == offset()) return feed_.status() ? source_status_ : feed_.status();
+  const Status asked = ask_source();
+  const Status committed = batch_.commit(CheckpointedBatch::Shards::kWritten);
+  return committed ? asked : committed;
 }
 
 Status StreamCursor::heartbeat(std::optional<Instant> as_of) {
@@ -97,6 +144,8 @@ Status StreamCursor::heartbeat(std::optional<Instant> as_of) {
   recent_writes_.emplace_back(now, at_.last_write);
   for (; now - recent_writes_.front().first > kFailoverLoss; recent_writes_.pop_front())
     at_.settled_write = recent_writes_.front().second;
+  fetched_.note_stream_at(offset());
+  set_exactness();
   if (std::exchange(stored_everywhere_, offset()) == offset()) return feed_.settle();
   committed_ = offset();
   return batch_.commit(CheckpointedBatch::Shards::kAll);

@@ -4,14 +4,21 @@
 #include <deque>
 
 #include "operator/transfer/import/batch.h"
+#include "operator/transfer/import/fetched_keys.h"
 #include "operator/transfer/import/replay.h"
 
 namespace guccho::transfer {
 
 class StreamCursor {
  public:
+  struct Source {
+    const SourceState& state;
+    Connection& control;
+    // Gives the target the source's current index definitions. Null: they cannot be read.
+    std::function<Status()> copy_indexes;
+  };
   // `start` is not empty, and ascends by offset. The stream begins at its first checkpoint.
-  StreamCursor(Feed& feed, Copy& copy, const std::vector<SlotsAt>& start, const SourceState& source);
+  StreamCursor(Feed& feed, Copy& copy, const std::vector<SlotsAt>& start, Source source);
 
   int64_t offset() const { return at_.position.offset; }
   // `bytes` is the command's length in the stream. The cursor passes the command only with the outcome kDone.
@@ -27,8 +34,18 @@ class StreamCursor {
   void include_reached_slots();
   Result<Replay::Outcome> replay(const commands::CommandSpec* spec, Arguments command, size_t bytes);
 
+  Result<Replay::Outcome> pass_module_command(Arguments command);
+  Status ask_source();
+  void set_exactness();
+
   Feed& feed_;
   Copy& copy_;
+  Connection& control_;
+  const LogOrigin origin_;
+  const std::function<Status()> copy_indexes_;
+  bool have_indexes_changed_ = false;
+  FetchedKeys fetched_;
+  Status source_status_;  // after an error the control connection is of no use
   Checkpoint at_;
   SlotSet reached_;  // their checkpoint is at_
   std::deque<SlotsAt> ahead_;

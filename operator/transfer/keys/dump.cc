@@ -196,6 +196,20 @@ Status dump_key(Connection& server, std::string_view key, std::string_view name,
   return asked ? read_key(server, name, sink, nullptr) : asked;
 }
 
+Result<std::vector<std::string_view>> dump_keys(Connection& server, std::span<const std::string_view> keys,
+                                                KeySink& sink) {
+  std::vector<std::string_view> absent;
+  Status status;
+  for (const std::string_view key : keys) status = status ? ask_for_key(server, key) : status;
+  for (const std::string_view key : keys) {
+    const uint64_t before = sink.all_keys();
+    status = status ? read_key(server, key, sink, nullptr) : status;
+    if (sink.all_keys() == before) absent.push_back(key);
+  }
+  if (!status) return std::unexpected(status.error());
+  return absent;
+}
+
 Status scan_keys(Connection& server, KeySink& sink, const std::function<void(size_t)>& advanced,
                  ScanRecorder* recorder) {
   if (Status read = sink.has_filter() ? Status() : read_libraries(server, sink, recorder); !read) return read;

@@ -11,6 +11,10 @@ namespace guccho::transfer {
 // Of the selected database. The sink gets the key under `name`, or nothing if the key is absent.
 Status dump_key(Connection& server, std::string_view key, std::string_view name, KeySink& sink);
 
+// The same for many keys in one pipeline. Returns those that are absent.
+Result<std::vector<std::string_view>> dump_keys(Connection& server, std::span<const std::string_view> keys,
+                                                KeySink& sink);
+
 // Gives a sink the value of a DUMP payload, which may come in pieces.
 class DumpInput {
  public:

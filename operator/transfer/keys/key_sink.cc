@@ -14,7 +14,8 @@ namespace guccho::transfer {
 Status KeySink::record(rdb::Record&& record) {
   const Slot slot = key_slot(record.key);
   all_keys_ += record.first ? 1 : 0;
-  if (!wants(slot, record.key)) return {};
+  const bool is_json = record.image() != nullptr && record.image()->type() == store::Type::kJson;
+  if (!wants(slot, record.key) || (takes_only_json_ && !is_json)) return {};
   keys_ += record.first ? 1 : 0;
   return take(slot, std::move(record));
 }
@@ -22,7 +23,7 @@ Status KeySink::record(rdb::Record&& record) {
 Status KeySink::string_record(std::string_view key, std::string_view value, std::optional<UnixMillis> expiry) {
   const Slot slot = key_slot(key);
   ++all_keys_;
-  if (!wants(slot, key)) return {};
+  if (!wants(slot, key) || takes_only_json_) return {};
   ++keys_;
   return take_string(slot, key, value, expiry);
 }
@@ -39,6 +40,7 @@ Status KeySink::select(uint64_t database) {
 
 Status KeySink::aux(std::string_view name, std::string_view value) {
   take_field(name, value);
+  origin_ = origin_after_field(origin_, name, value);
   if (name == "repl-stream-db") stream_database_ = Database(static_cast<uint16_t>(number_in(value)));
   if (name == commands::kCatalogField) return take_indexes(value);
   if (name == commands::kWorkersField) source_workers_ = static_cast<uint16_t>(number_in(value));
@@ -50,9 +52,20 @@ Status KeySink::aux(std::string_view name, std::string_view value) {
 
 Status KeySink::module_data(const rdb::ModuleData& data) {
   if (data.key ? !wants(*data.key) : has_filter()) return {};
+  if (ignores_search_indexes_ && data.has_search_indexes()) return {};
+  if (module_selection_ != nullptr &&
+      !(data.key && module_selection_->has_database(database_) && module_selection_->has_name(*data.key))) {
+    return {};
+  }
+  if (!skips_modules_ && data.has_search_indexes()) {
+    return fail(
+        fmt::format("there are {}, which Guccho cannot read in this form. `guccho import` reads them from a "
+                    "running server by FT._LIST and FT.INFO. Or add --skip-modules, and run FT.CREATE again",
+                    data.description()));
+  }
   if (!skips_modules_) {
     return module_refusal(data.key ? fmt::format("the key {} has the module type {}", quoted_key(*data.key), data.type)
-                                   : "there are indexes or other data of the module type " + data.type);
+                                   : "there is " + data.description());
   }
   ++(data.key ? skipped_.keys : skipped_.records);
   skipped_.add_name(data.type);

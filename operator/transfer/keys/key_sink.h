@@ -8,7 +8,9 @@
 #include "node/slots/slots.h"
 #include "operator/transfer/keys/footprint.h"
 #include "operator/transfer/keys/index_footprint.h"
+#include "operator/transfer/keys/log_origin.h"
 #include "operator/transfer/keys/modules.h"
+#include "operator/transfer/keys/selection.h"
 
 namespace guccho::transfer {
 
@@ -34,6 +36,12 @@ class KeySink : public rdb::RecordSink {
 
   // Otherwise the data of a module is an error.
   void skip_modules(bool skips) { skips_modules_ = skips; }
+  // The caller has the definitions from elsewhere, so their records are neither an error nor counted.
+  void ignore_search_indexes(bool ignores) { ignores_search_indexes_ = ignores; }
+  // The same for all data of modules but the keys of this selection, which must outlive the sink.
+  void ignore_modules_outside(const Selection* selection) { module_selection_ = selection; }
+  // The sink then gets no key of another type.
+  void take_only_json() { takes_only_json_ = true; }
   const SkippedModules& skipped() const { return skipped_; }
 
   // Keys that have begun, in the slots and in all.
@@ -41,6 +49,7 @@ class KeySink : public rdb::RecordSink {
   uint64_t all_keys() const { return all_keys_; }
   bool is_of_partial_shard() const { return is_partial_; }
   bool is_base_of_aof() const { return is_base_of_aof_; }
+  LogOrigin origin() const { return origin_; }
   // The database that the stream behind the snapshot begins in.
   Database stream_database() const { return stream_database_; }
   // Of the node that wrote the snapshot. 0: it does not say.
@@ -65,7 +74,11 @@ class KeySink : public rdb::RecordSink {
   uint16_t source_workers_ = 0;
   bool is_partial_ = false;
   bool is_base_of_aof_ = false;
+  LogOrigin origin_ = LogOrigin::kUnknown;
+  bool takes_only_json_ = false;
   bool skips_modules_ = false;
+  bool ignores_search_indexes_ = false;
+  const Selection* module_selection_ = nullptr;
   SkippedModules skipped_;
   uint64_t keys_ = 0;
   uint64_t all_keys_ = 0;

@@ -33,6 +33,12 @@ class AofCommandTaker final : public dataset::LoadTarget {
   Status status_;
 };
 
+bool may_concern_json(const commands::CommandSpec* spec, Arguments command) {
+  if (spec == nullptr || spec->keys.empty() || commands::needed_feature(command) == store::Feature::kJson) return true;
+  // These two make a value of another type.
+  return spec->group == "generic" && spec->name != "sort" && !spec->name.starts_with("restore");
+}
+
 }  // namespace
 
 Result<uint64_t> read_aof_commands(const std::string& path, const Spool& bytes, uint64_t size, const Run& run,
@@ -69,7 +75,11 @@ Status AofCommands::add_file(const std::string& path, Spool&& bytes, bool is_las
 
 Status AofCommands::check(Arguments command) {
   if (commands::writes_module_data(command)) {
-    if (!skips_modules_) return module_refusal(quoted_key(command[0]) + " writes the data of a module");
+    const std::string_view subject = command.size() > 1 ? command[1] : "";
+    if (selection_ != nullptr && !selection_->has_name(subject)) return {};
+    if (!skips_modules_)
+      return module_refusal(
+          fmt::format("{} of {} writes the data of a module", quoted_key(command[0]), quoted_key(subject)));
     ++skipped_.commands;
     skipped_.add_name(quoted_key(command[0]));
     return {};
@@ -80,6 +90,13 @@ Status AofCommands::check(Arguments command) {
   const commands::CommandSpec* spec = commands::resolve(command);
   // Replay judges these, in the rehearsal.
   if (spec == nullptr || !commands::arity_fits(*spec, command.size())) return {};
+  has_json_ |= is_json_write(spec);
+  if (has_foreign_meaning(origin_, spec, command)) {
+    return fail(
+        fmt::format("Valkey's {} of {} may mean something else in Guccho. Run BGREWRITEAOF or SAVE at that "
+                    "server and restore the new files, or use `guccho import`",
+                    quoted_key(command[0]), quoted_key(command[1])));
+  }
   if (spec->named_databases != nullptr) {
     for (const std::string_view number : spec->named_databases(command)) {
       const uint64_t database = std::min<uint64_t>(static_cast<uint64_t>(number_in(number)), UINT32_MAX);
@@ -107,14 +124,18 @@ Status AofCommands::read(const Run& run, const TakeCommand& take) const {
   return {};
 }
 
-Status AofCommands::write(Feed& feed, const Run& run) const {
-  if (skips_modules_) feed.tolerate("ERR no such key");  // to RENAME of a key that was left out
+Status AofCommands::write_some(Feed& feed, const Run& run, bool only_json) const {
+  if (skips_modules_ || only_json || selection_ != nullptr)
+    feed.tolerate("ERR no such key");  // to RENAME of a key that was left out
   const SlotSet slots = all_slots();
   for (const File& file : files_) {
     Replay replay(feed);
+    replay.set_origin(origin_);
     const auto read = read_aof_commands(file.path, file.bytes, file.whole_size, run, [&](Arguments command) {
       if (!feed.status() || commands::writes_module_data(command)) return feed.status();
-      return status_of(replay.apply(commands::resolve(command), command, slots));
+      const commands::CommandSpec* spec = commands::resolve(command);
+      if (only_json && !may_concern_json(spec, command)) return Status();
+      return status_of(replay.apply(spec, command, slots));
     });
     if (!read) return error_of(read);
   }

@@ -89,7 +89,22 @@ Status Contents::check(const std::optional<store::PackedLimits>& packing, Attemp
   const Result<std::set<uint64_t>> suspects = shared.hashes->repeated();
   status = suspects ? find_doubled_key(*suspects, run) : error_of(suspects);
   if (status) warn_of_parts(run.progress);
+  if (status && commands_.has_foreign_json() && selection_ == nullptr) status = try_json_commands(attempt);
   return attempt.give_up_unless(status);
+}
+
+// A command that fails in the cluster would do so after the old keys are gone.
+Status Contents::try_json_commands(Attempt& attempt) const {
+  const Run run{attempt.stop(), attempt.progress()};
+  run.progress.expect_more(origin_.bytes() + commands_.bytes());
+  const auto write_documents = [&](Feed& feed) {
+    feed.divert_indexes([](std::string_view /*catalog*/) {});
+    KeyWriter writer(feed, all_slots(), KeyWriter::Keys::kAbsent);
+    writer.take_only_json();
+    const Status read = end_writing(read_keys(0, writer, run), feed, attempt);
+    return read ? end_writing(commands_.write_json(feed, run), feed, attempt) : read;
+  };
+  return status_of(run_in_scratch_node(write_documents, attempt));
 }
 
 Status Contents::check_input(size_t index, Checker& checker, const Run& run) {
@@ -97,6 +112,7 @@ Status Contents::check_input(size_t index, Checker& checker, const Run& run) {
   const std::string path = store_.path_of(input.file.name);
   const bool may_have_commands = !input.promised && (origin_.is_aof_folder || origin_.inputs.size() == 1);
   checker.skip_modules(skips_modules_);
+  checker.ignore_modules_outside(selection_);
   Spool commands;
   Result<bool> has_rdb = true;
   if (input.promised) {
@@ -110,6 +126,7 @@ Status Contents::check_input(size_t index, Checker& checker, const Run& run) {
   if (*has_rdb && origin_.is_aof_folder && index != 0) return fail(path + ": only the base of an AOF may be an RDB");
   expired_ += checker.expired();
   if (*has_rdb) censuses_[index].emplace(static_cast<const Census&>(checker));
+  if (*has_rdb) commands_.set_origin(checker.origin());
   if (may_have_commands) {
     if (Status added = commands_.add_file(path, std::move(commands), index + 1 == origin_.inputs.size(), run); !added)
       return added;
@@ -225,6 +242,8 @@ uint64_t Contents::growth_in(const Room& room) const {
 // One reading checks a backup, since its manifest has the checksums and gives each slot to one file.
 Status Contents::select(Payloads& payloads, Attempt& attempt) {
   const Run run{attempt.stop(), attempt.progress()};
+  selection_ = &payloads.selection();
+  commands_.ignore_modules_outside(*selection_);
   Status status = origin_.id.empty() ? check(std::nullopt, attempt) : Status();
   run.progress.begin("selecting", Progress::Unit::kBytes, origin_.bytes());
   if (status && commands_.count() != 0) {
@@ -239,6 +258,7 @@ Status Contents::select(Payloads& payloads, Attempt& attempt) {
 Status Contents::read_keys(size_t index, KeySink& sink, const Run& run) const {
   const Input& input = origin_.inputs[index];
   sink.skip_modules(skips_modules_);
+  sink.ignore_modules_outside(selection_);
   if (input.promised) return read_input(store_, input, sink, run);
   if (censuses_[index])
     return status_of(read_data_file(store_, input.file, run, sink, [](std::string_view) { return Status(); }));

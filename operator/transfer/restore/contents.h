@@ -36,6 +36,7 @@ class Contents final : public RestoreData {
   // Of the RDB files.
   std::vector<const Census*> counts() const;
   uint64_t keys() const;
+  Status try_json_commands(Attempt& attempt) const;
   Status write_commands(Feed& feed, Attempt& attempt) const;
   Status check_input(size_t index, Checker& checker, const Run& run);
   Status find_doubled_key(const std::set<uint64_t>& suspects, const Run& run) const;
@@ -45,6 +46,7 @@ class Contents final : public RestoreData {
   Store& store_;
   const Origin origin_;
   const bool skips_modules_;
+  const Selection* selection_ = nullptr;         // null: all keys are restored
   std::vector<std::optional<Census>> censuses_;  // by input; nothing for a file without an RDB
   std::atomic<uint64_t> expired_{0};
   AofCommands commands_;

@@ -22,6 +22,9 @@ S3Client::S3Client(std::string bucket, const S3Options& options, std::stop_token
   while (url.ends_with('/')) url.pop_back();
   origin_ = url.substr(0, url.find('/', url.find("://") + 3));
   root_ = url.substr(origin_.size()) + (in_host_name ? "" : "/" + uri_escaped(bucket_));
+  // Some stores check the signature against a Host without the default port, as AWS' libraries send it.
+  const std::string_view default_port = origin_.starts_with("https:") ? ":443" : ":80";
+  if (origin_.ends_with(default_port)) origin_.resize(origin_.size() - default_port.size());
 }
 
 std::string S3Client::uri_of(std::string_view key) const {

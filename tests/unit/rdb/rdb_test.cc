@@ -370,7 +370,9 @@ TEST(RdbTest, RefusalsNameWhatAndWhere) {
       {"REDIS0014\x1c\x01k"s, "rdb: offset 9: type 28 (array) is not supported by this version"},
       {kHead + "\x63\x01k"s, "rdb: offset 9: unknown value type 99"},
       {kHead + "\xfe\x02"s, "rdb: offset 9: database 2: only database 0 exists here"},
-      {kHead + "\xf7\x02\x02\x01\x02\x05\0"s, "rdb: offset 15: data of the module type AAAAAAAAA is not supported"},
+      {kHead + "\xf7\x02\x02\x01\x02\x05\0"s, 
+       "rdb: offset 15: data of the module type AAAAAAAAA cannot be read. `guccho restore --skip-modules` takes the "
+       "other keys from such a file"},
       {kHead + "\x00\x01k\x81\x00\x00\x00\x02\x00\x00\x00\x00"s,
        "rdb: offset 12: a string of 8589934592 bytes; at most 4294967295 are supported"},
       {kHead + "\x00\x01k\xc7"s, "rdb: offset 12: unknown string encoding 0xc7"},

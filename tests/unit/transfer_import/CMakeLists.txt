@@ -1,1 +1,1 @@
-guccho_test(transfer_import_test SOURCES checkpoint_test.cc claim_test.cc rewind_test.cc DEPS guccho_transfer guccho_builtin_types)
+guccho_test(transfer_import_test SOURCES checkpoint_test.cc claim_test.cc index_info_test.cc rewind_test.cc DEPS guccho_transfer guccho_builtin_types)
