@@ -19,13 +19,14 @@ from typing import Any, NamedTuple
 
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
+from bench.lib import translations
 from bench.lib.cpu import cpu_micros
 from bench.lib.load import TIMEOUT_SECONDS, BenchmarkFailed, load
 from integration.lib.cluster import Cluster, slot_ranges
-from integration.lib.server import Server, die_with_parent
+from integration.lib.server import GUCCHO, Kind, Server, die_with_parent
 from integration.lib.slots import slot_of
 
-ROWS = ("queries", "inserts", "replaced", "documents", "primaries")
+ROWS = ("queries", "inserts", "replaced", "documents", "primaries", "languages", "english")
 DATASET = "/usr/share/datasets/fashion-mnist"
 HEADER_BYTES, PIXELS = 16, 784
 IMAGES, QUERIES, DOCUMENTS = 60_000, 1000, 100_000
@@ -206,15 +207,36 @@ def measure_tags(stack: ExitStack, options: argparse.Namespace) -> None:
         compare(f"{title}, three primaries against one", options.rounds, tagged_documents(stack, 3, tags), small)
 
 
+def measure_text(stack: ExitStack, options: argparse.Namespace) -> None:
+    def started(kind: Kind) -> Server:
+        server = Server(kind, cluster=False, io_threads=1)
+        stack.callback(server.remove)
+        return server.start()
+
+    ours = started(GUCCHO)
+    for language in translations.LANGUAGES if "languages" in options.rows else ():
+        print(language, translations.misses(ours, language), flush=True)
+    if "english" in options.rows and options.before:
+        texts = translations.english()
+
+        def index_all(server: Server) -> float:
+            server.call("FLUSHALL", "SYNC")
+            load(server.port, (("HSET", key, "t", text) for key, text in enumerate(texts)))
+            return cpu_micros(pids([server]), len(texts), partial(server.call, "FT.CREATE", "index", "SCHEMA", "t", "TEXT"))
+        compare(f"CPU of indexing one of {len(texts):,} English texts, now against before", options.rounds,
+                partial(index_all, ours), partial(index_all, started(Kind("guccho", options.before, {}))))
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rounds", type=int, default=7)
     parser.add_argument("--scale", type=float, default=1, help="the share of the images and documents, from 0.05 to 1")
     parser.add_argument("--rows", nargs="+", choices=ROWS, default=ROWS)
+    parser.add_argument("--before", help="another guccho-node, for the row `english`")
     options = parser.parse_args()
     if not 0.05 <= options.scale <= 1:
         parser.error("--scale must be from 0.05 to 1")
-    for measure, rows in ((measure_vectors, ROWS[:3]), (measure_tags, ROWS[3:])):
+    for measure, rows in ((measure_vectors, ROWS[:3]), (measure_tags, ROWS[3:5]), (measure_text, ROWS[5:])):
         if set(rows) & set(options.rows):
             with ExitStack() as stack:
                 measure(stack, options)

@@ -6,7 +6,7 @@ from functools import partial
 
 from integration.lib.router import routed_cluster
 
-from . import fetch, redis_py
+from . import fetch, redis_py, search_starts
 from .default_port import NODE_TIMEOUT_MS
 
 REDISVL_VERSION = "0.30.0"
@@ -50,6 +50,7 @@ def run_redis_py(protocol, pytest, folder, url):
                   f"--protocol={protocol}")
 
 
+STARTS = "starts"
 PARTS = {
     "langgraph": (fetch_langgraph, run_langgraph),
     "redis-om": (fetch_redis_om, run_redis_om),
@@ -60,12 +61,13 @@ PARTS = {
 
 
 def prepare(only=None):
-    for part in only or PARTS:
-        fetch_package, _ = PARTS[part]
-        fetch_package()
+    for part in only or [*PARTS, STARTS]:
+        (search_starts.prepare if part == STARTS else PARTS[part][0])()
 
 
 def run_part(part, exclusions):
+    if part == STARTS:
+        return search_starts.run()
     fetch_package, run_tests = PARTS[part]
     folder, python = fetch_package()
     cluster = routed_cluster(3, 1, io_threads=2, cluster_node_timeout=NODE_TIMEOUT_MS)
@@ -81,4 +83,5 @@ def run_part(part, exclusions):
 
 
 def run(kind, exclusions, only=None):
-    return {f"{part} {test}": result for part in only or PARTS for test, result in run_part(part, exclusions).items()}
+    return {f"{part} {test}": result for part in only or [*PARTS, STARTS]
+            for test, result in run_part(part, exclusions).items()}

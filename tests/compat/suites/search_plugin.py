@@ -6,6 +6,8 @@ import sys
 import types
 import urllib.parse
 
+import pytest
+
 SERVER = urllib.parse.urlsplit(os.environ["GUCCHO_URL"])
 
 
@@ -31,6 +33,30 @@ def refuse_other_servers(event, arguments):
     other_address = event == "socket.connect" and arguments[1][:2] != ("127.0.0.1", SERVER.port)
     if other_name or other_address:
         raise ConnectionRefusedError(errno.ECONNREFUSED, f"the tests may connect only to {SERVER.netloc}")
+
+
+def is_about_hybrid(test):
+    return "hybrid" in test.nodeid.lower()
+
+
+def pytest_collection_modifyitems(items):
+    """redis-py runs its tests of FT.HYBRID only on Redis 8.4, and INFO says 7.4."""
+    for test in items:
+        if "::TestHybridSearch::" in test.nodeid:
+            test.own_markers = [mark for mark in test.own_markers
+                                if "Redis version required >= 8" not in mark.kwargs.get("reason", "")]
+
+
+@pytest.fixture(autouse=True)
+def version_with_hybrid(request, monkeypatch):
+    """RedisVL asks for the version while a test runs."""
+    async def version_later(_client):
+        return "8.4.0"
+
+    for module in (request.module, sys.modules.get("tests.conftest")):
+        if is_about_hybrid(request.node) and hasattr(module, "get_redis_version"):
+            monkeypatch.setattr(module, "get_redis_version", lambda _client: "8.4.0")
+            monkeypatch.setattr(module, "get_redis_version_async", version_later, raising=False)
 
 
 sys.modules["testcontainers.compose"] = types.SimpleNamespace(DockerCompose=DockerCompose)
