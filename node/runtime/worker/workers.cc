@@ -43,6 +43,10 @@ void Workers::wake_all() {
   for (auto& w : workers_) w->wake();
 }
 
+void Workers::post_to(uint16_t worker, std::function<void()> work) const {
+  at(worker).post(std::move(work));
+}
+
 void Workers::post_to_client(uint16_t worker, uint64_t client, std::function<void(Connection&)> work) const {
   at(worker).post([&home = at(worker), client, work = std::move(work)] {
     if (Connection* c = home.find_connection(client)) work(*c);

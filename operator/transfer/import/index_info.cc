@@ -94,14 +94,14 @@ class AttributeReader {
  private:
   // Returns true if `value` belongs to the word.
   bool take(std::string_view word, const std::string& value) {
-    if (word == "identifier") {
-      identifier_ = value;
-    } else if (word == "attribute") {
-      name_ = value;
-    } else if (word == "type") {
-      type_ = value;
-    } else if (word == "algorithm" || word == "name") {
-      algorithm_ = value;
+    const std::pair<std::string_view, std::string*> parts[] = {{"identifier", &identifier_},
+                                                               {"attribute", &name_},
+                                                               {"type", &type_},
+                                                               {"algorithm", &algorithm_},
+                                                               {"name", &algorithm_}};
+    const auto* part = std::ranges::find(parts, word, [](const auto& entry) { return entry.first; });
+    if (part != std::end(parts)) {
+      *part->second = value;
     } else if (const std::string_view option = spelling_of(kVectorOptions, word); !option.empty()) {
       vector_.insert(vector_.end(), {std::string(option), value});
     } else if (word == "WEIGHT" || word == "SEPARATOR") {

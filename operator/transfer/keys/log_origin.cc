@@ -1,6 +1,8 @@
 // Valkey's JSON module and Redis' both log a command as it came, and not its result.
 #include "operator/transfer/keys/log_origin.h"
 
+#include <algorithm>
+
 #include "node/commands/text.h"
 
 namespace guccho::transfer {
@@ -24,8 +26,18 @@ bool is_at_root(Arguments command) {
   return command.size() == 2 || (command.size() > 2 && (command[2] == "$" || command[2] == "."));
 }
 
-bool deletes_json(const commands::CommandSpec& spec) {
-  return spec.name == "json.del" || spec.name == "json.forget";
+// The JSON writes whose meaning on other servers is known here.
+enum class JsonWrite : uint8_t { kSet, kDelete, kOther };
+struct KnownWrite {
+  std::string_view name;
+  JsonWrite kind;
+};
+constexpr KnownWrite kKnownWrites[] = {
+    {"json.set", JsonWrite::kSet}, {"json.del", JsonWrite::kDelete}, {"json.forget", JsonWrite::kDelete}};
+
+JsonWrite kind_of(const commands::CommandSpec& spec) {
+  const auto* known = std::ranges::find(kKnownWrites, spec.name, &KnownWrite::name);
+  return known != std::end(kKnownWrites) ? known->kind : JsonWrite::kOther;
 }
 
 }  // namespace
@@ -48,16 +60,16 @@ bool is_json_write(const commands::CommandSpec* spec) {
 
 bool has_foreign_meaning(LogOrigin origin, const commands::CommandSpec* spec, Arguments command) {
   if (origin != LogOrigin::kValkey || !is_json_write(spec)) return false;
-  return !is_at_root(command) || (spec->name != "json.set" && !deletes_json(*spec));
+  return !is_at_root(command) || kind_of(*spec) == JsonWrite::kOther;
 }
 
 std::vector<std::vector<std::string_view>> translate(LogOrigin origin, const commands::CommandSpec& spec,
                                                      Arguments command) {
   if (!is_json_write(&spec)) return {};
-  if (origin == LogOrigin::kRedis8 && deletes_json(spec) && !is_at_root(command))
+  if (origin == LogOrigin::kRedis8 && kind_of(spec) == JsonWrite::kDelete && !is_at_root(command))
     return {{"EVAL", kDeleteAsRedis8, "1", command[1], command[2]}};
   // In Valkey, a new root ends the key's expiry.
-  const bool replaces = spec.name == "json.set" && !commands::equals_ignore_case("nx", command.back());
+  const bool replaces = kind_of(spec) == JsonWrite::kSet && !commands::equals_ignore_case("nx", command.back());
   if (origin != LogOrigin::kValkey || !replaces || !is_at_root(command)) return {};
   return {{command.begin(), command.end()}, {"PERSIST", command[1]}};
 }

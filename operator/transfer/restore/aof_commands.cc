@@ -36,7 +36,7 @@ class AofCommandTaker final : public dataset::LoadTarget {
 bool may_concern_json(const commands::CommandSpec* spec, Arguments command) {
   if (spec == nullptr || spec->keys.empty() || commands::needed_feature(command) == store::Feature::kJson) return true;
   // These two make a value of another type.
-  return spec->group == "generic" && spec->name != "sort" && !spec->name.starts_with("restore");
+  return spec->group == "generic" && spec->spanning != commands::Spanning::kSort && !spec->name.starts_with("restore");
 }
 
 }  // namespace

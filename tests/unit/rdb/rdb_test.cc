@@ -459,7 +459,7 @@ TEST(RdbTest, DamagedStreamsAreNamed) {
       {one + group + "\0\x02"s + consumer + "\0"s + consumer + "\0"s, "a stream whose group 'g' has a consumer twice"},
       {one + numbers + "\x02\x01g\x05\0\x01\0\0\x01g\x05\0\x01\0\0"s, "a stream with a group twice"},
   };
-  for (const auto& c : cases) EXPECT_THAT(error_of(stream(c.rest)), testing::EndsWith(": " + c.error));
+  for (const auto& c : cases) EXPECT_THAT(error_of(stream(c.rest)), testing::EndsWith(": " + c.error + ", in the key s"));
 }
 
 // Type 15 knows nothing of what was deleted or read, type 21 also when consumers were active.

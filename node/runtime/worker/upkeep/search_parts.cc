@@ -3,7 +3,6 @@
 
 #include "node/base/clock.h"
 #include "node/runtime/worker/upkeep/searches.h"
-#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 namespace {
@@ -71,7 +70,7 @@ Progress Searches::advance(Part& part) {
     if (!part.replies) return Progress::kDone;
   }
   if (part.query->order().take_partials) {
-    node_.workers.at(part.query->order().reply_to.worker).post([query = part.query] { query->hand_over_partials(); });
+    node_.workers.post_to(part.query->order().reply_to.worker, [query = part.query] { query->hand_over_partials(); });
     return Progress::kDone;
   }
   std::optional<std::string> reply = part.query->take_reply();

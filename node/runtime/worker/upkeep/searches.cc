@@ -90,9 +90,8 @@ void Searches::work_on_indexes() {
   ask_for_turn(notes);
   ask_for_turn(indexes_.work(kBackgroundBudget, turn));
   memory_.end_turn();
-  if (had_work)
-    worker_.stats().commands[command_of(search::Topic::kBuild, search::QueryKind::kSearch)].nanos.add(nanos_now() -
-                                                                                                      began);
+  const auto command = command_of(search::Topic::kBuild, search::QueryKind::kSearch);
+  if (had_work) worker_.stats().commands[command].nanos.add(nanos_now() - began);
 }
 
 void Searches::publish_state() {
