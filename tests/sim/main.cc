@@ -54,6 +54,7 @@ void run_one(const Options& options, uint64_t seed, Totals& totals) {
     o.violation = Violation{"replays", "two runs of this seed differ"};
   }
   const std::lock_guard lock(totals.mutex);
+  if (options.hashes) fmt::print("seed {} hash {:016x}\n", seed, o.hash);
   ++totals.seeds;
   totals.events += o.events;
   totals.simulated_seconds += o.simulated_seconds;

@@ -37,6 +37,7 @@ const char* const kUsage =
   --no-codec          hand messages over without encoding them
   --trace             print every event
   --replay            run every seed twice and compare the hashes of the traces
+  --hashes            print the hash of each seed's trace, to compare two versions of the core
   --reach A,B         succeed only if the seeds reach these rare branches (node/cluster/marks.h)
   --expect INVARIANT  succeed only if this invariant breaks (used for the mutants)
 
@@ -112,6 +113,7 @@ bool set_flag(std::string_view name, Options& o) {
   if (name == "--old-switch") return o.old_switch = true;
   if (name == "--trace") return o.trace = true;
   if (name == "--replay") return o.replay = true;
+  if (name == "--hashes") return o.hashes = true;
   if (name == "--help") return o.help = true;
   return false;
 }

@@ -38,6 +38,7 @@ struct Options {
   bool codec = true;                  // messages pass through the bus codec's encoder and decoder
   bool trace = false;                 // print every event
   bool replay = false;                // run each seed twice and compare the hashes of the traces
+  bool hashes = false;                // print the hash of each seed's trace
   std::optional<std::string> expect;  // succeed only if the invariant of this name breaks
   MarkTally reach;
   bool help = false;
