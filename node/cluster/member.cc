@@ -1,7 +1,6 @@
-// Member: one step = the event's rule, then the rules that any event may have made due, then the output in its order.
+// Member builds the core, and turns each of its steps into effects.
 #include "node/cluster/member.h"
 
-#include <type_traits>
 #include <utility>
 
 #include "node/cluster/core.h"
@@ -11,48 +10,92 @@ namespace {
 
 constexpr Millis kDiskHungAfter{5000};
 
-void on_tick(Core& c) {
-  c.presence.note_tick();
-  c.flat_bus.tick();
-  c.peer_ticks.tick();
-  c.manual_failovers.tick();
-  c.recovery.tick();
-  c.list_agreement.tick();
-  c.ownership.release_unclaimed();
-  c.ownership.review_spare_keys();
-  c.move_news.tick();
-  c.move_news.settle_awaited();
-  c.acceptor.drop_outdated();
-  c.shard_waits.review();
-  if (c.step.now - c.reminded_at >= c.config.node_timeout) {
-    c.reminded_at = c.step.now;
-    c.reelection.tell_of_failed_candidates();
-    c.rosters.ask_for_missed_rosters();
-  }
-  c.replica_migration.look_for_orphans();
-}
-
-// Each rule that has a handler for the event gets it, in this order.
-template <class Kind, class... Rules>
-void deliver(const Kind& event, Rules&... rules) {
-  static_assert((requires { rules.on_event(event); } || ...), "no rule handles this event");
-  const auto offer = [&event](auto& rule) {
-    if constexpr (requires { rule.on_event(event); }) rule.on_event(event);
-  };
-  (offer(rules), ...);
-}
-
-template <class Kind>
-void dispatch(Core& c, const Kind& event) {
-  if constexpr (std::is_same_v<Kind, Tick>) {
-    on_tick(c);
-  } else if constexpr (!std::is_same_v<Kind, LinkAccepted>) {
-    deliver(event, c.port_probes, c.links, c.packets, c.requests, c.reports, c.generations, c.roles, c.recovery,
-            c.leftovers, c.ownership, c.failovers, c.presence, c.saving);
-  }
-}
-
 }  // namespace
+
+Context::Context(Core& core)
+    : config_(core.config),
+      step_(&core.step),
+      self_(core.self),
+      files_(&core.files),
+      voters_(core.voters),
+      acceptor_(core.acceptor),
+      timing_(core.timing),
+      shards_(core.shards),
+      move_checks_(core.move_checks),
+      roster_checks_(core.roster_checks),
+      copies_(core.copies),
+      copy_age_(core.copy_age),
+      siblings_(core.siblings),
+      fitness_(core.fitness),
+      digests_(core.digests),
+      messenger_(core.messenger),
+      gossip_choice_(core.gossip_choice),
+      heartbeats_(core.heartbeats),
+      suspicions_(core.suspicions),
+      answers_(core.answers),
+      links_(core.links),
+      admission_(core.admission),
+      handshakes_(core.handshakes),
+      incarnations_(core.incarnations),
+      flat_bus_(core.flat_bus),
+      lost_writes_(core.lost_writes),
+      twin_writes_(core.twin_writes),
+      roots_(core.roots),
+      leftovers_(core.leftovers),
+      outdated_copy_(core.outdated_copy),
+      move_news_(core.move_news),
+      manual_failovers_(core.manual_failovers),
+      generations_(core.generations),
+      roles_(core.roles),
+      rosters_(core.rosters),
+      in_sync_(core.in_sync),
+      recovery_(core.recovery),
+      restart_checks_(core.restart_checks),
+      whole_slots_(core.whole_slots),
+      arrivals_(core.arrivals),
+      ownership_(core.ownership),
+      replica_migration_(core.replica_migration),
+      chosen_voters_(core.chosen_voters),
+      forgotten_votes_(core.forgotten_votes),
+      next_list_(core.next_list),
+      list_adoption_(core.list_adoption),
+      list_agreement_(core.list_agreement),
+      voting_(core.voting),
+      election_timing_(core.election_timing),
+      elections_(core.elections),
+      reelection_(core.reelection),
+      claims_(core.claims),
+      epochs_(core.epochs),
+      failovers_(core.failovers),
+      presence_(core.presence),
+      reliefs_(core.reliefs),
+      port_probes_(core.port_probes),
+      availability_(core.availability),
+      shard_waits_(core.shard_waits),
+      gossip_(core.gossip),
+      claim_messages_(core.claim_messages),
+      packets_(core.packets),
+      peer_ticks_(core.peer_ticks),
+      reports_(core.reports),
+      node_requests_(core.node_requests),
+      slot_requests_(core.slot_requests),
+      proof_requests_(core.proof_requests),
+      requests_(core.requests),
+      snapshots_(core.snapshots),
+      step_check_(core.step_check),
+      election_(core.election),
+      nodes_(core.nodes),
+      slots_(core.slots),
+      failures_(core.failures),
+      own_(core.own),
+      electorate_(core.electorate),
+      lists_(core.lists),
+      bus_(core.bus),
+      data_(core.data),
+      moves_(core.moves),
+      manual_(core.manual),
+      members_(core.members),
+      service_(core.service) {}
 
 PersistedState PersistedState::fresh(const NodeId& self) {
   PersistedData data{.fresh = true};
@@ -77,7 +120,7 @@ const NodeId& PersistedState::self() const {
 
 Member::Member(Config config, const PersistedState& persisted, Rng rng)
     : core_(std::make_unique<Core>(std::move(config), *persisted.data_, rng)) {
-  core_->snapshots.publish_view();
+  core_->dispatcher.restore(*persisted.data_);
 }
 
 Member::~Member() = default;
@@ -92,34 +135,7 @@ Effects Member::step(Instant now, UnixMillis wall, const Event& event) {
   c.step.wall = wall;
   c.step.fx = Effects();
   c.step.promises.clear();
-  const StepCheck::Commitments before = c.step_check.commitments();
-  if (!c.step.started) {
-    c.reports.first_step();
-    c.leftovers.withdraw_stale_proofs();
-  }
-  c.presence.notice_stand_still();
-  c.saves.delay.note_step(c.step.now);
-  std::visit([&c](const auto& e) { dispatch(c, e); }, event);
-  c.incarnations.review_rejections();
-  c.restart_checks.review();
-  c.admission.review_loneness();
-  c.claims.review();
-  c.arrivals.review();
-  c.port_probes.review();
-  c.outdated_copy.review();
-  c.reliefs.review();
-  c.elections.run();
-  c.reelection.run();
-  c.presence.check_presence();
-  c.leftovers.review();
-  c.roots.review();
-  c.in_sync.review();
-  c.heartbeats.send_news();
-  const bool tick = std::holds_alternative<Tick>(event);
-  if (tick || c.step.changes.urgency() >= Urgency::kSoon) c.availability.update();
-  c.snapshots.publish_if_due(tick);
-  c.saving.save_if_due();
-  c.step_check.check(before);
+  c.dispatcher.run_step(event, c.config);
   for (Effect& e : c.step.promises) c.step.fx.after_persist.add(std::move(e));
   return std::move(c.step.fx);
 }
@@ -151,7 +167,7 @@ NodeId Member::target_of(LinkId link) const {
 }
 
 std::shared_ptr<const View> Member::view() const {
-  return core_->service.view;
+  return core_->step.view;
 }
 
 const Config& Member::config() const {

@@ -2,16 +2,16 @@
 // those. This file only proposes; electorate.cc checks and decides each step. See docs/internals/voters.md.
 #include "node/cluster/decisions/chosen_voters.h"
 
-#include <algorithm>
-#include <optional>
 #include <set>
-#include <string_view>
 #include <tuple>
-#include <utility>
-#include <vector>
 
 #include "node/cluster/quorum/voter_list.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/failure_detector.h"
+#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
+#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 namespace {
@@ -66,8 +66,8 @@ std::vector<Nominee> ChosenVoters::nominees_of() const {
 }
 
 bool ChosenVoters::has_settled(const VoterChoice& choice) {
-  if (voter_target_.voters != choice.voters) voter_target_ = {choice.voters, step_.now};
-  return !choice.voters.empty() && step_.now - voter_target_.since >= kTargetSettles;
+  if (voter_target_.voters != choice.voters) voter_target_ = {choice.voters, now()};
+  return !choice.voters.empty() && now() - voter_target_.since >= kTargetSettles;
 }
 
 // A voter whose place is unknown here may be the one that keeps the balance.

@@ -4,15 +4,8 @@
 #include <optional>
 #include <vector>
 
-#include "node/cluster/config.h"
+#include "node/cluster/context.h"
 #include "node/cluster/quorum/voter_choice.h"
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/failure_detector.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/step_context.h"
-#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 
@@ -22,20 +15,9 @@ struct VoterTarget {
   Instant since{};
 };
 
-struct ChosenVotersUses {
-  const Config& config_;
-  const StepContext& step_;
-  const Membership& nodes_;
-  Node* const self_;
-  const SlotOwners& slots_;
-  const FailureDetector& failures_;
-  const VoterRegister& electorate_;
-  const Voters& voters_;
-};
-
-class ChosenVoters : private ChosenVotersUses {
+class ChosenVoters : Context {
  public:
-  explicit ChosenVoters(const ChosenVotersUses& uses) : ChosenVotersUses(uses) {}
+  using Context::Context;
 
   // All nodes are present and know chosen voters, and their places have allowed a useful list for a while.
   bool may_begin_to_choose();

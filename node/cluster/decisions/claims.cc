@@ -11,14 +11,22 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <memory>
-#include <optional>
-#include <string>
-#include <utility>
-#include <vector>
-
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/queries/move_checks.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/roles/ownership.h"
+#include "node/cluster/roles/shard_moves.h"
+#include "node/cluster/state/bus_state.h"
+#include "node/cluster/state/candidacy.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/move_state.h"
 #include "node/cluster/state/node_facts.h"
+#include "node/cluster/state/service_state.h"
+#include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
 namespace {
@@ -41,7 +49,9 @@ bool is_of_shards(const Node& node, const bus::Claim& claim) {
 
 Round& Claims::round_of(const bus::Claim& claim) {
   const auto found = std::ranges::find(open_rounds_, claim, &Round::subject);
-  return found != open_rounds_.end() ? *found : open_rounds_.emplace_back(rounds_, claim, step_.now + kHolderWaits);
+  return found != open_rounds_.end()
+             ? *found
+             : open_rounds_.emplace_back(static_cast<const Context&>(*this), claim, now() + kHolderWaits);
 }
 
 // The claim is taken by value, since it may be an element of the lists that it is removed from.
@@ -61,14 +71,14 @@ void Claims::drop_claim(bus::Claim claim) {  // NOLINT(performance-unnecessary-v
   } else if (owner == nullptr || owner->id != claim.to) {
     outcome = refuse(Kind::kWrongOwner, "ERR Another node than the target has taken the slots");
   }
-  step_.emit(Reply{.request = *request, .result = std::move(outcome)});
+  step_->emit(Reply{.request = *request, .result = std::move(outcome)});
 }
 
 void Claims::announce(const Round& round) {
   const bus::Claim& claim = round.subject();
   SlotSet slots = SlotSet::of(claim.moved);
-  step_.notice(fmt::format("A majority has confirmed that slots {} pass from {} to {} in epoch {}", slots.str(),
-                           claim.from.view(), claim.to.view(), claim.epoch.value));
+  step_->notice(fmt::format("A majority has confirmed that slots {} pass from {} to {} in epoch {}", slots.str(),
+                            claim.from.view(), claim.to.view(), claim.epoch.value));
   slots |= SlotSet::of(claim.kept);
   ownership_.learn_owners(
       {.owners = {{claim.epoch, claim.to, std::make_shared<const SlotSet>(slots)}}, .claims = {}, .votes = {}});
@@ -94,14 +104,14 @@ Millis Claims::patience_with_source(const bus::Claim& claim) {
 void Claims::ask_voters(Round& round) {
   const bus::Claim& claim = round.subject();
   const Millis patience = patience_with_source(claim);
-  if (step_.now >= round.ask_at() + patience) {
-    round.ask_again_at(step_.now + timing_.repeat_period(kAskForClaimAgain));
+  if (now() >= round.ask_at() + patience) {
+    round.ask_again_at(now() + timing_.repeat_period(kAskForClaimAgain));
     for (Node* n : nodes_) {
       if (n != self_ && (voters_.is_voter(*n) || is_of_shards(*n, claim)))
         messenger_.send_claim_message(*n, Step::kAsk, claim);
     }
   }
-  step_.wake_at(round.ask_at() + patience);
+  step_->wake_at(round.ask_at() + patience);
 }
 
 bool Claims::has_ended(const bus::Claim& claim) const {
@@ -110,7 +120,7 @@ bool Claims::has_ended(const bus::Claim& claim) const {
 
 void Claims::pursue(const bus::Claim& claim) {
   if (has_ended(claim)) return drop_claim(claim);
-  if (!saves_.can_save()) return;
+  if (!files_->can_save()) return;
   const std::optional<Objection> objection = acceptor_.judge(Proposal::of_claim(claim));
   const bool is_void = objection && objection->is_final();
   if (is_void) acceptor_.refuse_for_good(claim);
@@ -125,19 +135,19 @@ void Claims::pursue(const bus::Claim& claim) {
 
 // Votes and claims may be split so that neither has a majority. Only the candidate can give its votes back.
 void Claims::give_way(const bus::Claim& claim) {
-  if (!election_.awaits_votes() || !is_of_shards(*self_, claim) || step_.now - election_.start() < kCandidateInsists)
+  if (!election_.awaits_votes() || !is_of_shards(*self_, claim) || now() - election_.start() < kCandidateInsists)
     return;
-  step_.notice("This replica leaves the election, so that a move of its primary's slots can be decided.");
-  step_.mark(Mark::kCandidateGivesWay);
-  election_.withdraw(step_.now + kCandidateGivesWay);
+  step_->notice("This replica leaves the election, so that a move of its primary's slots can be decided.");
+  step_->mark(Mark::kCandidateGivesWay);
+  election_.withdraw(now() + kCandidateGivesWay);
   heartbeats_.broadcast_pong();
 }
 
 Step Claims::judge_claim(const bus::Claim& claim) {
-  if (has_ended(claim) || !saves_.can_save()) return Step::kNews;
+  if (has_ended(claim) || !files_->can_save()) return Step::kNews;
   const Proposal proposal = Proposal::of_claim(claim);
   if (const std::optional<Objection> objection = acceptor_.judge(proposal); objection && objection->is_final()) {
-    step_.mark(Mark::kClaimRefused);
+    step_->mark(Mark::kClaimRefused);
     acceptor_.refuse_for_good(claim);
     return Step::kRefused;
   }
@@ -160,11 +170,11 @@ std::string Claims::why_not_hand_over(const bus::Claim& claim) {
 std::optional<Answer> Claims::begin_hand_over(RequestId request, const bus::Claim& claim) {
   if (const std::string why = why_not_hand_over(claim); !why.empty()) return refuse(Kind::kUndecided, "ERR " + why);
   acceptor_.store_claim(claim);
-  saves_.must_save_own();
-  step_.changes.note_topology();
-  step_.changed(Urgency::kNow);
+  files_->must_save_state_file();
+  step_->changes.note_topology();
+  step_->changed(Urgency::kNow);
   hand_over_ = request;
-  round_of(claim).ask_again_at(step_.now);
+  round_of(claim).ask_again_at(now());
   return std::nullopt;
 }
 
@@ -172,8 +182,8 @@ void Claims::review() {
   for (const bus::Claim& claim : std::vector(acceptor_.claims())) pursue(claim);
   // CLUSTER RESET forgets the claims.
   if (hand_over_ && acceptor_.claim_about(self_->id) == nullptr) {
-    step_.emit(Reply{.request = *std::exchange(hand_over_, std::nullopt),
-                     .result = refuse(Kind::kWrongRole, "ERR This node has left the cluster")});
+    step_->emit(Reply{.request = *std::exchange(hand_over_, std::nullopt),
+                      .result = refuse(Kind::kWrongRole, "ERR This node has left the cluster")});
   }
 }
 

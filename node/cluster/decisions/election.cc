@@ -4,9 +4,25 @@
 
 #include <fmt/core.h>
 
-#include <utility>
-
+#include "node/cluster/decisions/election_timing.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/queries/copy.h"
+#include "node/cluster/queries/copy_age.h"
+#include "node/cluster/queries/roster_checks.h"
+#include "node/cluster/queries/siblings.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/roles/ownership.h"
+#include "node/cluster/roles/role_changes.h"
+#include "node/cluster/state/bus_state.h"
+#include "node/cluster/state/candidacy.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
+#include "node/cluster/state/service_state.h"
+#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 namespace {
@@ -19,7 +35,7 @@ constexpr const char* kPrimaryIsBack = "PrimaryIsBack: the primary answers again
 // The primary holds writes back, and that ends: what comes later (a process that was stopped reads its sockets before
 // it looks at the clock) must not count.
 bool Election::forced() const {
-  return manual_.until && step_.now < *manual_.until && manual_.may_start;
+  return manual_.until && now() < *manual_.until && manual_.may_start;
 }
 
 // We hold what an earlier primary of the shard left us, and a sibling that can be reached has synced with this one. It
@@ -43,8 +59,8 @@ const char* Election::reason_not_to_stand() {
   if (service_.twin.is_duplicate) return "";  // incarnation.cc reports it
   if (electorate_.unsure()) return "VotesForgotten: what we did as a voter is not known";
   if (voters_.accepted_small_list()) return "SmallVoterList: a list of fewer than three voters is being agreed on";
-  if (!saves_.can_save()) return "StateNotSaved: the epoch of an election could not be written to disk";
-  if (election_.is_withdrawn(step_.now) || acceptor_.claim_about(self_->primary->id) != nullptr) {
+  if (!files_->can_save()) return "StateNotSaved: the epoch of an election could not be written to disk";
+  if (election_.is_withdrawn(now()) || acceptor_.claim_about(self_->primary->id) != nullptr) {
     return "ClaimOpen: a move of the primary's slots is being decided";
   }
   Node& primary = *self_->primary;
@@ -76,7 +92,7 @@ const char* Election::reason_not_to_stand() {
 
 void Election::report(const char* reason) {
   if (reason == nullptr || *reason == '\0' || !election_.note_obstacle(reason)) return;
-  step_.notice(fmt::format("Currently unable to failover: {}", reason));
+  step_->notice(fmt::format("Currently unable to failover: {}", reason));
 }
 
 void Election::send_request(Node& voter) {
@@ -103,12 +119,12 @@ void Election::send_request(Node& voter) {
 void Election::ask_again() {
   Candidacy& e = election_;
   const Instant due = e.asked_at() + timing_.repeat_period(kAskAgain);
-  if (step_.now < due) {
-    step_.wake_at(due);
+  if (now() < due) {
+    step_->wake_at(due);
     return;
   }
-  e.note_asked(step_.now);
-  step_.wake_at(step_.now + timing_.repeat_period(kAskAgain));
+  e.note_asked(now());
+  step_->wake_at(now() + timing_.repeat_period(kAskAgain));
   for (Node* n : nodes_) {
     const bool answered = votes_.has_accepted(n->id) || votes_.has_refused(n->id);
     if (n != self_ && n->is_guccho() && voters_.is_voter(*n) && !answered) send_request(*n);
@@ -118,19 +134,19 @@ void Election::ask_again() {
 void Election::ask_for_votes() {
   Candidacy& e = election_;
   // The shards that go first may have taken the next epochs, and not told so yet.
-  e.ask(step_.now, {acceptor_.begin_epoch(e.shards_ahead()), self_->primary->config_epoch,
-                    roster_checks_.own_standing(), roster_checks_.primary_as_member()});
-  votes_ = Round(rounds_);
+  e.ask(now(), {acceptor_.begin_epoch(e.shards_ahead()), self_->primary->config_epoch, roster_checks_.own_standing(),
+                roster_checks_.primary_as_member()});
+  votes_ = Round(*this);
   data_.sightings.clear();
-  saves_.save_now();
-  step_.notice(fmt::format("Starting a failover election in epoch {}.", e.epoch().value));
-  step_.count("guccho_cluster_elections_started_total");
+  files_->save_now();
+  step_->notice(fmt::format("Starting a failover election in epoch {}.", e.epoch().value));
+  step_->count("guccho_cluster_elections_started_total");
   // On a voter list we have a vote ourselves: given and saved like any other.
   if (voters_.votes_by_list() && voters_.is_voter(*self_)) {
     acceptor_.vote_for_self();
     votes_.add_acceptance(self_->id);
   }
-  step_.wake_at(step_.now + timing_.repeat_period(kAskAgain));
+  step_->wake_at(now() + timing_.repeat_period(kAskAgain));
   for (Node* n : nodes_) {
     if (n != self_ && (!bus_.is_flat || voters_.is_voter(*n) || are_of_one_shard(*self_, *n))) send_request(*n);
   }
@@ -162,7 +178,7 @@ void Election::count_votes() {
     return;
   if (self_->config_epoch.value < e.epoch().value) self_->config_epoch = ConfigEpoch(e.epoch().value);
   acceptor_.note_win(e.epoch());
-  step_.count("guccho_cluster_elections_won_total");
+  step_->count("guccho_cluster_elections_won_total");
   roles_.take_over("Failover election won: this node is the primary now.");
 }
 
@@ -174,12 +190,12 @@ void Election::on_auth_ack(Node& sender, const bus::Message& m) {
     acceptor_.inherit_promises(body->ledger);
   }
   if (!e.has_asked() || !self_->is_replica() || h.current_epoch != e.epoch() || !voters_.is_voter(sender)) return;
-  if (step_.now - e.start() > election_.deadline())
+  if (now() - e.start() > election_.deadline())
     return;  // of an election that has expired, perhaps while we were frozen
   if (voters_.votes_by_list() && (!h.own || !voters_.names_our_list(*h.own))) return;
   if (const auto* body = std::get_if<bus::ClaimBody>(&m.body); body != nullptr && body->witness) {
     if (!votes_.has_accepted(sender.id))
-      data_.sightings.push_back({body->witness->primary, step_.now - body->witness->age});
+      data_.sightings.push_back({body->witness->primary, now() - body->witness->age});
   }
   votes_.add_acceptance(sender.id);
   count_votes();
@@ -199,11 +215,11 @@ void Election::run() {
   }
   Candidacy& e = election_;
   election_timing_.schedule(votes_, forced());
-  if (step_.now < e.start()) {
-    step_.wake_at(e.start());
+  if (now() < e.start()) {
+    step_->wake_at(e.start());
     return;
   }
-  if (step_.now - e.start() > election_.deadline()) return;  // expired; the retry schedules a new one
+  if (now() - e.start() > election_.deadline()) return;  // expired; the retry schedules a new one
   e.has_asked() ? ask_again() : ask_for_votes();
   count_votes();
 }

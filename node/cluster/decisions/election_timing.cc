@@ -6,8 +6,13 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <vector>
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/queries/siblings.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/bus_state.h"
+#include "node/cluster/state/candidacy.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
 
 namespace guccho::cluster {
 namespace {
@@ -45,7 +50,7 @@ bool awaits_election(const Node& primary) {
 // In a large cluster, a shard's turn ends when it has asked for votes. The voters then get the requests in the order of
 // their epochs, and no candidate waits for the disks of the voters and of the last winner.
 uint32_t ElectionTiming::count_shards_ahead() const {
-  const auto has_just_asked = [&](const Node* r) { return r->stood_at && step_.now - *r->stood_at < kShardTurn; };
+  const auto has_just_asked = [&](const Node* r) { return r->stood_at && now() - *r->stood_at < kShardTurn; };
   uint32_t ahead = 0;
   uint32_t asking = 0;
   for (const Node* n : nodes_) {
@@ -83,7 +88,7 @@ Millis ElectionTiming::election_delay(uint32_t rank) {
   const Millis first = std::clamp(std::chrono::ceil<Millis>(bus_.round_trip * 2), kMinFirst, kMaxFirst);
   const Millis base = redis ? kRedisDelay : first;
   const Millis chance = redis ? kRedisDelay : kFirstJitter;
-  return base + step_.jitter(chance) + step_for() * rank;
+  return base + step_->jitter(chance) + step_for() * rank;
 }
 
 // Older voters refuse in silence, so only time tells that an attempt has failed.
@@ -98,17 +103,17 @@ bool ElectionTiming::is_outrun() {
     return slot_primary(*n) && n->config_epoch.value >= election_.epoch().value;
   };
   const auto is_redis_voter = [&](const Node* n) { return voters_.is_voter(*n) && n->is_redis(); };
-  return step_.now - election_.start() >= kOutrunAfter && std::ranges::any_of(nodes_, has_taken_it) &&
+  return now() - election_.start() >= kOutrunAfter && std::ranges::any_of(nodes_, has_taken_it) &&
          std::ranges::none_of(nodes_, is_redis_voter);
 }
 
 void ElectionTiming::end_failed_attempt(const Round& votes) {
   Candidacy& e = election_;
-  const Micros age = step_.now - e.start();
+  const Micros age = now() - e.start();
   if (all_voters_refuse_openly()) {
     const bool timed_out = age > election_.deadline();
     if (!timed_out && !(e.has_asked() && votes.is_split())) return;
-    if (!timed_out) step_.mark(Mark::kSplitVote);
+    if (!timed_out) step_->mark(Mark::kSplitVote);
     return e.fail(timed_out);
   }
   const Millis retry = voters_.votes_by_list() ? kListRetry + step_for() * (1 + e.rank()) : 2 * election_.deadline();
@@ -120,25 +125,25 @@ Millis ElectionTiming::retry_delay() {
   if (election_.failures() == 0) return Millis(0);
   const Millis pause = 2 * election_.deadline();
   const bool yields = std::ranges::any_of(siblings_.electable(), [&](const Node* r) {
-    return siblings_.goes_first(*r) && !r->has(kUnreachable) && r->stood_at && step_.now - *r->stood_at < pause;
+    return siblings_.goes_first(*r) && !r->has(kUnreachable) && r->stood_at && now() - *r->stood_at < pause;
   });
   return yields ? pause
-                : step_.jitter(kRetryJitter * (1 << std::min(election_.failures() - 1, kMostJitterDoublings)) +
-                               election_.disk_time());
+                : step_->jitter(kRetryJitter * (1 << std::min(election_.failures() - 1, kMostJitterDoublings)) +
+                                election_.disk_time());
 }
 
 void ElectionTiming::begin_attempt(bool is_forced) {
   Candidacy& e = election_;
   const uint32_t rank = is_forced ? 0 : siblings_.own_rank();
   const Millis delay = is_forced ? Millis(0) : election_delay(rank);
-  e.schedule(step_.now + delay + retry_delay(), rank);
+  e.schedule(now() + delay + retry_delay(), rank);
   if (is_forced) return;
   const uint32_t ahead = count_shards_ahead();
   e.queue_behind(ahead, e.start() + time_for_shards(ahead));
-  if (e.start() == step_.now) return;
-  step_.notice(fmt::format("Start of election delayed by {} ms: this replica has rank {} at offset {}.",
-                           std::chrono::ceil<Millis>(e.start() - step_.now).count(), rank,
-                           data_.replication.offset.value));
+  if (e.start() == now()) return;
+  step_->notice(fmt::format("Start of election delayed by {} ms: this replica has rank {} at offset {}.",
+                            std::chrono::ceil<Millis>(e.start() - now()).count(), rank,
+                            data_.replication.offset.value));
   // Siblings need our offset to know their rank.
   for (Node* r : siblings_.electable()) {
     if (r->link_open) heartbeats_.send_heartbeat(r->link, bus::MessageType::kPong, r);
@@ -150,10 +155,10 @@ void ElectionTiming::update_ranks() {
   if (const uint32_t rank = siblings_.own_rank(); rank > e.rank()) {
     const Millis added = step_for() * (rank - e.rank());
     e.postpone(added, rank);
-    step_.notice(fmt::format("This replica's rank is {} now, so it waits {} ms longer.", rank, added.count()));
+    step_->notice(fmt::format("This replica's rank is {} now, so it waits {} ms longer.", rank, added.count()));
   }
   if (const uint32_t ahead = count_shards_ahead(); ahead < e.shards_ahead()) {
-    e.queue_behind(ahead, std::min<Instant>(e.start(), step_.now + time_for_shards(ahead) + step_for() * e.rank()));
+    e.queue_behind(ahead, std::min<Instant>(e.start(), now() + time_for_shards(ahead) + step_for() * e.rank()));
   }
 }
 
@@ -171,7 +176,7 @@ std::vector<Node*> ElectionTiming::next_candidates() const {
 void ElectionTiming::schedule(const Round& votes, bool is_forced) {
   const Candidacy& e = election_;
   if (e.is_scheduled()) end_failed_attempt(votes);
-  if (!e.is_scheduled() || (is_forced && e.failures() == 0 && e.start() > step_.now)) begin_attempt(is_forced);
+  if (!e.is_scheduled() || (is_forced && e.failures() == 0 && e.start() > now())) begin_attempt(is_forced);
   if (!e.has_asked() && !is_forced) update_ranks();
 }
 

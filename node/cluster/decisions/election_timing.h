@@ -3,34 +3,14 @@
 
 #include <vector>
 
-#include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/queries/siblings.h"
+#include "node/cluster/context.h"
 #include "node/cluster/quorum/round.h"
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/bus_state.h"
-#include "node/cluster/state/candidacy.h"
-#include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/step_context.h"
 
 namespace guccho::cluster {
 
-struct ElectionTimingUses {
-  StepContext& step_;
-  const Membership& nodes_;
-  Node* const self_;
-  const BusState& bus_;
-  const LocalData& data_;
-  Candidacy& election_;
-  const Voters& voters_;
-  const Siblings& siblings_;
-  Heartbeats& heartbeats_;
-};
-
-class ElectionTiming : private ElectionTimingUses {
+class ElectionTiming : Context {
  public:
-  explicit ElectionTiming(const ElectionTimingUses& uses) : ElectionTimingUses(uses) {}
+  using Context::Context;
 
   // The replicas of the failed shards whose turns follow that of this shard.
   std::vector<Node*> next_candidates() const;

@@ -25,12 +25,21 @@
 // one.
 #include "node/cluster/decisions/electorate.h"
 
-#include <algorithm>
-#include <utility>
-
+#include "node/cluster/decisions/forgotten_votes.h"
+#include "node/cluster/decisions/list_adoption.h"
+#include "node/cluster/decisions/next_list.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/tally.h"
 #include "node/cluster/quorum/voter_list.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
+#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 namespace {
@@ -91,12 +100,12 @@ ElectorateBody ListAgreement::answer(const ElectorateBody& q) {
     return a;
   }
   electorate_.promise(ballot);
-  saves_.own_file = true;
+  files_->save_state_file();
   if (q.step == ListStep::kAccept) {
     electorate_.accept_value(q.value);
-    lists_.proposal.accepted_at = step_.now;
+    lists_.proposal.accepted_at = now();
     a.step = ListStep::kAccepted;
-    step_.changed(Urgency::kTick);
+    step_->changed(Urgency::kTick);
     // A slot owner may count on what we can vote for (state.cc): it hears at once that this has changed.
     for (Node* n : nodes_) {
       if (n != self_ && slot_primary(*n) && n->is_guccho() && voters_.is_voter(*n)) heartbeats_.send_ping(*n);
@@ -132,7 +141,7 @@ void ListAgreement::propose(const VoterList& value) {
   p = ElectorateProposal{.active = true,
                          .round = round,
                          .value = value,
-                         .started = step_.now,
+                         .started = now(),
                          .timeouts = p.timeouts,
                          .accepted_at = p.accepted_at};
   ask(ListStep::kPrepare);
@@ -155,13 +164,13 @@ void ListAgreement::on_refusal(const ElectorateBody& a) {
   // Somebody else's ballot is ahead: try again beyond it, later.
   p.active = false;
   p.round = std::max(p.round, a.accepted_round);
-  p.not_before = step_.now + Millis{static_cast<int64_t>(100 + step_.rng.below(400))};
+  p.not_before = now() + Millis{static_cast<int64_t>(100 + step_->rng.below(400))};
 }
 
 void ListAgreement::on_answer(const NodeId& from, const ElectorateBody& a) {
   ElectorateProposal& p = lists_.proposal;
   // Who answered so long ago may have forgotten it since (forgotten_votes.cc).
-  if (step_.now - p.started > kProposalTimeout) return;
+  if (now() - p.started > kProposalTimeout) return;
   if (!p.active || a.version != electorate_.list().version + 1 || a.ballot_round != p.round ||
       a.ballot_node != self_->id || a.founder != electorate_.list().founder) {
     return;
@@ -188,11 +197,11 @@ void ListAgreement::on_answer(const NodeId& from, const ElectorateBody& a) {
 bool ListAgreement::holds_abandoned_value() const {
   const ElectorateState& s = electorate_.state();
   return s.accepted.version != 0 && (s.list.chosen || s.accepted.chosen) &&
-         step_.now - lists_.proposal.accepted_at > 3 * kProposalTimeout;
+         now() - lists_.proposal.accepted_at > 3 * kProposalTimeout;
 }
 
 void ListAgreement::tick() {
-  if (!data_.loaded || !saves_.can_save()) return;
+  if (!data_.loaded || !files_->can_save()) return;
   if (electorate_.unsure()) forgotten_votes_.remember_if_harmless();
   if (electorate_.unsure()) return;
   if (electorate_.list().version == 0) return list_adoption_.found_list();
@@ -200,15 +209,15 @@ void ListAgreement::tick() {
     return;  // as it should be
   list_adoption_.go_on_if_left_alone();
   ElectorateProposal& p = lists_.proposal;
-  if (p.active && step_.now - p.started > kProposalTimeout) {
+  if (p.active && now() - p.started > kProposalTimeout) {
     p.active = false;
-    p.not_before = step_.now + Millis{static_cast<int64_t>(step_.rng.below(500))};
+    p.not_before = now() + Millis{static_cast<int64_t>(step_->rng.below(500))};
     // On slow disks no proposal ends in time, and each one keeps the voters from their other work.
     if (has_place(*self_) && voters_.reaches_quorum()) p.not_before += kSlowProposalPauses[std::min(p.timeouts++, 2U)];
   }
-  if (p.active || step_.now < p.not_before) return;
+  if (p.active || now() < p.not_before) return;
   if (holds_abandoned_value() && voters_.is_voter(*self_)) {
-    step_.mark(Mark::kAbandonedList);
+    step_->mark(Mark::kAbandonedList);
     return propose(electorate_.state().accepted);
   }
   if (!next_list_.is_proposer()) return;
@@ -216,7 +225,7 @@ void ListAgreement::tick() {
 }
 
 void ListAgreement::on_electorate_message(Node& sender, const ElectorateBody& body) {
-  if (!sender.is_guccho() || electorate_.unsure() || !saves_.can_save()) return;
+  if (!sender.is_guccho() || electorate_.unsure() || !files_->can_save()) return;
   if (body.step != ListStep::kPrepare && body.step != ListStep::kAccept) {
     on_answer(sender.id, body);
     return;

@@ -3,7 +3,18 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/queries/move_checks.h"
+#include "node/cluster/queries/shards.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/bus_state.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/service_state.h"
+#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 namespace {
@@ -23,29 +34,29 @@ void EpochGrants::take_epoch(ConfigEpoch epoch) {
   acceptor_.observe_epoch(CurrentEpoch(epoch.value));
   self_->config_epoch = epoch;
   round_.reset();
-  saves_.must_save();
-  step_.log(LogLevel::kVerbose, fmt::format("configEpoch collision with another node: ours is {} now", epoch.value));
+  files_->must_save();
+  step_->log(LogLevel::kVerbose, fmt::format("configEpoch collision with another node: ours is {} now", epoch.value));
 }
 
 bool EpochGrants::grant_epoch(const Node& primary, const bus::Claim& claim) {
-  return saves_.can_save() && voters_.is_voter(*self_) && !electorate_.unsure() &&
+  return files_->can_save() && voters_.is_voter(*self_) && !electorate_.unsure() &&
          !acceptor_.agree(Proposal::of_epoch(primary, claim));
 }
 
 void EpochGrants::count_grants() {
   const bus::Claim& claim = round_->subject();
   if (!self_->is_primary() || self_->config_epoch != claim.kept_epoch || move_checks_.is_moving() ||
-      !saves_.can_save()) {
+      !files_->can_save()) {
     return round_.reset();
   }
   if (!round_->is_won(grant_epoch(*self_, claim))) return;
-  step_.mark(Mark::kEpochGranted);
+  step_->mark(Mark::kEpochGranted);
   take_epoch(claim.epoch);
   heartbeats_.broadcast_pong();
 }
 
 void EpochGrants::ask_for_epoch() {
-  if (round_ && step_.now < round_->ask_at()) return;
+  if (round_ && now() < round_->ask_at()) return;
   // Several primaries with one epoch ask for different ones.
   const auto before = std::ranges::count_if(nodes_, [&](const Node* n) {
     return n->is_primary() && n->config_epoch == self_->config_epoch && n->id < self_->id;
@@ -56,7 +67,7 @@ void EpochGrants::ask_for_epoch() {
                          .kept_epoch = self_->config_epoch,
                          .kept = slots_.of(*self_)->ranges()};
   if (!move_checks_.obstacle_to_claim(claim).empty()) return;
-  round_.emplace(rounds_, claim, step_.now + timing_.repeat_period(kEpochRound));
+  round_.emplace(static_cast<const Context&>(*this), claim, now() + timing_.repeat_period(kEpochRound));
   for (Node* n : nodes_) {
     if (n != self_ && voters_.is_voter(*n)) messenger_.send_claim_message(*n, bus::ClaimBody::Step::kAskEpoch, claim);
   }
@@ -67,13 +78,13 @@ void EpochGrants::observe_epochs(Node& sender, const bus::Header& h) {
   if (h.current_epoch > acceptor_.current_epoch()) {
     acceptor_.observe_epoch(h.current_epoch);
     // Nothing depends on it until we vote or ask for votes, and that saves it.
-    saves_.later = true;
-    step_.changed(Urgency::kTick);
+    files_->save_later();
+    step_->changed(Urgency::kTick);
   }
   // A replaced primary tells its successor's epoch, which must lend no weight to the slots that we still list for it.
   if (h.config_epoch > sender.config_epoch && !(h.primary && sender.owns_slots())) {
     sender.config_epoch = h.config_epoch;
-    saves_.learned();
+    files_->note_news();
   }
 }
 
@@ -81,12 +92,12 @@ void EpochGrants::observe_epochs(Node& sender, const bus::Header& h) {
 // smaller name takes a new epoch; all see the same pair, so exactly one moves.
 void EpochGrants::resolve_collision(Node& sender, ConfigEpoch epoch) {
   if (!sender.is_primary() || !self_->is_primary() || epoch != self_->config_epoch) return;
-  if (sender.id <= self_->id || !saves_.can_save() || move_checks_.is_moving()) return;
+  if (sender.id <= self_->id || !files_->can_save() || move_checks_.is_moving()) return;
   if (needs_votes()) return ask_for_epoch();
   // All new nodes have epoch 0. If each took the next one, they would collide again once for each node.
   const bool is_one_of_many = bus_.is_flat && !self_->owns_slots();
   take_epoch(
-      ConfigEpoch(acceptor_.current_epoch().value + 1 + (is_one_of_many ? step_.rng.below(4 * nodes_.size()) : 0)));
+      ConfigEpoch(acceptor_.current_epoch().value + 1 + (is_one_of_many ? step_->rng.below(4 * nodes_.size()) : 0)));
 }
 
 void EpochGrants::on_epoch_request(Node& sender, const bus::Claim& claim) {

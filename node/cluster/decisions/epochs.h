@@ -3,47 +3,14 @@
 
 #include <optional>
 
-#include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
-#include "node/cluster/queries/bus_timing.h"
-#include "node/cluster/queries/move_checks.h"
-#include "node/cluster/queries/shards.h"
-#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/context.h"
 #include "node/cluster/quorum/round.h"
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/bus_state.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/save_requests.h"
-#include "node/cluster/state/service_state.h"
-#include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/step_context.h"
-#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 
-struct EpochGrantsUses {
-  StepContext& step_;
-  SaveRequests& saves_;
-  const Membership& nodes_;
-  Node* const self_;
-  const SlotOwners& slots_;
-  const VoterRegister& electorate_;
-  const BusState& bus_;
-  const ServiceState& service_;
-  Acceptor& acceptor_;
-  const RoundContext& rounds_;
-  const Voters& voters_;
-  const BusTiming& timing_;
-  const Shards& shards_;
-  const MoveChecks& move_checks_;
-  Messenger& messenger_;
-  Heartbeats& heartbeats_;
-};
-
-class EpochGrants : private EpochGrantsUses {
+class EpochGrants : Context {
  public:
-  explicit EpochGrants(const EpochGrantsUses& uses) : EpochGrantsUses(uses) {}
+  using Context::Context;
 
   void observe_epochs(Node& sender, const bus::Header& h);
   void resolve_collision(Node& sender, ConfigEpoch epoch);

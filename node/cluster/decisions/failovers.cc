@@ -1,6 +1,17 @@
 // CLUSTER FAILOVER, and the orders that a Valkey primary gives on the replication link.
 #include "node/cluster/decisions/failovers.h"
 
+#include "node/cluster/decisions/list_adoption.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/queries/roster_checks.h"
+#include "node/cluster/roles/manual_failover.h"
+#include "node/cluster/roles/role_changes.h"
+#include "node/cluster/state/candidacy.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/move_state.h"
+#include "node/cluster/state/service_state.h"
+
 namespace guccho::cluster {
 
 Answer Failovers::request_failover(const request::Failover& order) {
@@ -26,16 +37,16 @@ Answer Failovers::request_failover(const request::Failover& order) {
   manual_.accepts_loss = order.accepts_loss && roster_checks_.is_non_member();
   switch (mode) {
     case Mode::kTakeover:
-      step_.log(LogLevel::kWarning, "Manual failover (takeover): taking the slots without a vote.");
+      step_->log(LogLevel::kWarning, "Manual failover (takeover): taking the slots without a vote.");
       roles_.bump_epoch_without_consensus();
       roles_.take_over("Manual failover (takeover): this node is the primary now.");
       break;
     case Mode::kForce:
-      step_.log(LogLevel::kWarning, "Forced failover: not waiting for the primary.");
+      step_->log(LogLevel::kWarning, "Forced failover: not waiting for the primary.");
       manual_.may_start = true;
       break;
     case Mode::kDefault:
-      step_.log(LogLevel::kWarning, "Manual failover: asking the primary to pause its writes.");
+      step_->log(LogLevel::kWarning, "Manual failover: asking the primary to pause its writes.");
       messenger_.send_to(*primary, {.header = messenger_.make_header(bus::MessageType::kManualFailoverStart, primary),
                                     .body = bus::EmptyBody{}});
       break;
@@ -71,8 +82,8 @@ void Failovers::on_event(const PrimaryOrder& e) {
       moves = {};
       break;
     case kTakeOver:
-      if (e.node != primary->id || config_.replica_no_failover || !saves_.can_save()) break;
-      step_.notice("The primary has shut down and chose this replica to take over.");
+      if (e.node != primary->id || config_.replica_no_failover || !files_->can_save()) break;
+      step_->notice("The primary has shut down and chose this replica to take over.");
       (void)request_failover({.mode = request::Failover::Mode::kForce});
       break;
   }

@@ -12,9 +12,11 @@
 // Where slot-owning primaries vote there is less to forget: their votes are in nodes.conf.
 #include "node/cluster/decisions/forgotten_votes.h"
 
-#include <algorithm>
-
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
+#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 namespace {
@@ -63,16 +65,16 @@ bool ForgottenVotes::primaries_vote() {
 }
 
 void ForgottenVotes::remember_if_harmless() {
-  const bool given_up = step_.now - lists_.forgot_at >= kProposalsGivenUp;
+  const bool given_up = now() - lists_.forgot_at >= kProposalsGivenUp;
   const bool harmless =
       primaries_vote() ||
       (given_up && (all_others_count_as_we_do() || (voters_.votes_by_list() && no_majority_without_them())));
   if (!harmless) return;
-  step_.mark(Mark::kVotesRemembered);
+  step_->mark(Mark::kVotesRemembered);
   electorate_.become_sure();
-  saves_.own_file = true;
-  step_.changed(Urgency::kNow);
-  step_.notice("Nothing was decided with votes of this node that it does not know of: it votes again.");
+  files_->save_state_file();
+  step_->changed(Urgency::kNow);
+  step_->notice("Nothing was decided with votes of this node that it does not know of: it votes again.");
 }
 
 }  // namespace guccho::cluster

@@ -1,28 +1,13 @@
 // Decides when a voter that has lost its promises may vote again.
 #pragma once
 
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/save_requests.h"
-#include "node/cluster/state/step_context.h"
-#include "node/cluster/state/voter_register.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct ForgottenVotesUses {
-  StepContext& step_;
-  SaveRequests& saves_;
-  const Membership& nodes_;
-  Node* const self_;
-  VoterRegister& electorate_;
-  const ListState& lists_;
-  const Voters& voters_;
-};
-
-class ForgottenVotes : private ForgottenVotesUses {
+class ForgottenVotes : Context {
  public:
-  explicit ForgottenVotes(const ForgottenVotesUses& uses) : ForgottenVotesUses(uses) {}
+  using Context::Context;
 
   void remember_if_harmless();
 

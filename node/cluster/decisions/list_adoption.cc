@@ -3,13 +3,21 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <string>
-#include <vector>
-
+#include "node/cluster/decisions/chosen_voters.h"
+#include "node/cluster/decisions/next_list.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/tally.h"
 #include "node/cluster/quorum/voter_list.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/candidacy.h"
+#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
+#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 namespace {
@@ -48,15 +56,15 @@ void ListAdoption::adopt(const VoterList& list, MadeBy by) {
   // Nobody becomes a voter before he holds an earlier version: we were one, and left or lost it.
   if (of_another_founder && by == MadeBy::kOthers && is_on_list(list, self_->id)) own_.forgot = true;
   const bool unsure = of_another_founder ? own_.forgot : electorate_.unsure();
-  electorate_.adopt(list, unsure && by == MadeBy::kOthers, step_.now);
+  electorate_.adopt(list, unsure && by == MadeBy::kOthers, now());
   lists_.proposal = ElectorateProposal();
   // Votes given under one version are not counted under another.
   if (election_.has_asked()) election_.cancel();
   acceptor_.forget_candidate();
-  saves_.must_save_own();
-  saves_.nodes_conf = true;  // the epoch that we learnt with it
-  step_.changed(Urgency::kNow);
-  step_.notice(fmt::format("Voter list version {}: {}", list.version, describe(list)));
+  files_->must_save_state_file();
+  files_->save_nodes_conf();  // the epoch that we learnt with it
+  step_->changed(Urgency::kNow);
+  step_->notice(fmt::format("Voter list version {}: {}", list.version, describe(list)));
   // Nobody votes for a replica of a primary that may count by another list: what we count by must be known when we die.
   if (of_another_founder) heartbeats_.broadcast_pong();
 }
@@ -64,7 +72,7 @@ void ListAdoption::adopt(const VoterList& list, MadeBy by) {
 // Lists of one founder are versions of one another. Who may have founded one and forgot it takes a name that nobody
 // has.
 NodeId ListAdoption::founder_name() {
-  return own_.forgot ? step_.rng.node_id() : self_->id;
+  return own_.forgot ? step_->rng.node_id() : self_->id;
 }
 
 // A node that still counts three primaries could be elected without the founder. The question tells it the owners, and
@@ -83,7 +91,7 @@ bool ListAdoption::has_heard_all_promises() {
 void ListAdoption::found_if_due() {
   if (!slot_primary(*self_) || slots_.assigned() < kSlotCount || voters_.wants_primaries()) return;
   // An open claim may have made a third primary, and with it a majority without the founder.
-  if (step_.now - slots_.changed_at() < kFoundingDelay || !acceptor_.claims().empty()) return;
+  if (now() - slots_.changed_at() < kFoundingDelay || !acceptor_.claims().empty()) return;
   for (const Node* n : nodes_) {
     if (n != self_ && (!n->is_guccho() || !is_reachable(*n) || !n->own.meant || n->own.electorate_tag != 0)) return;
   }
@@ -140,7 +148,7 @@ bool ListAdoption::may_begin_with(const VoterList& list) {
 void ListAdoption::report_list_not_taken(const Node& sender, const VoterList& list) {
   if (lists_.rival.not_taken == list.founder) return;
   lists_.rival.not_taken = list.founder;
-  step_.notice(
+  step_->notice(
       fmt::format("VoterListNotTaken: node {} has the voter list founded by {}, which no majority here holds. If its "
                   "cluster is no more, CLUSTER RESET that node.",
                   sender.id.view(), list.founder.view()));
@@ -184,7 +192,7 @@ bool ListAdoption::is_vote_needed(const Node& node) {
 
 void ListAdoption::report_lost_voters() {
   if (!majority_is_forgotten()) return;
-  step_.log(
+  step_->log(
       LogLevel::kWarning,
       fmt::format("VotersLost: {} of the {} voters are known here, no majority: the voter list cannot change any more "
                   "and nobody can be elected. If the forgotten ones are gone for good, CLUSTER FAILOVER TAKEOVER, sent "
@@ -195,11 +203,11 @@ void ListAdoption::report_lost_voters() {
 void ListAdoption::drop_voters(const std::vector<NodeId>& ended) {
   VoterList next = electorate_.list();
   next.joint = false;
-  next.version += kVersionsLeftOut + step_.rng.below(kVersionsLeftOut * 1000);
+  next.version += kVersionsLeftOut + step_->rng.below(kVersionsLeftOut * 1000);
   std::erase_if(next.voters,
                 [&](const NodeId& id) { return !nodes_.contains(id) || std::ranges::find(ended, id) != ended.end(); });
   if (!is_on_list(next, self_->id)) add_voter(next, self_->id);
-  step_.log(LogLevel::kWarning, "Making a new voter list of those that are left, by order.");
+  step_->log(LogLevel::kWarning, "Making a new voter list of those that are left, by order.");
   adopt(next, MadeBy::kUs);
 }
 
@@ -221,7 +229,7 @@ bool ListAdoption::knows_history_of(Node& sender, const VoterList& list) {
 
 void ListAdoption::on_voter_list(const Node& sender, const VoterList& list) {
   const VoterList& mine = electorate_.list();
-  if (list.version == 0 || !saves_.can_save()) return;
+  if (list.version == 0 || !files_->can_save()) return;
   if (mine.version == 0) {
     return may_begin_with(list) ? adopt(list) : report_list_not_taken(sender, list);
   }
@@ -233,21 +241,21 @@ void ListAdoption::on_voter_list(const Node& sender, const VoterList& list) {
     return;
   }
   if (should_give_up(list)) {
-    step_.notice(fmt::format("Giving up our voter list for that of node {}", sender.id.view()));
+    step_->notice(fmt::format("Giving up our voter list for that of node {}", sender.id.view()));
     adopt(list);
     return;
   }
   if (!is_alive(list)) return report_list_not_taken(sender, list);
   if (!decides_by_vote(list) || list.founder > mine.founder) return;
   if (lists_.rival.founder != list.founder) {
-    step_.log(LogLevel::kWarning,
-              fmt::format("TwoVoterLists: node {} has the voter list founded by {}, ours was founded by "
-                          "{}: two clusters were joined. Ours is given up, one voter at a time; while "
-                          "it has fewer than three, nobody is elected by it.",
-                          sender.id.view(), list.founder.view(), mine.founder.view()));
+    step_->log(LogLevel::kWarning,
+               fmt::format("TwoVoterLists: node {} has the voter list founded by {}, ours was founded by "
+                           "{}: two clusters were joined. Ours is given up, one voter at a time; while "
+                           "it has fewer than three, nobody is elected by it.",
+                           sender.id.view(), list.founder.view(), mine.founder.view()));
   }
   lists_.rival.founder = list.founder;
-  lists_.rival.heard = step_.now;
+  lists_.rival.heard = now();
 }
 
 void ListAdoption::found_list() {
@@ -257,7 +265,7 @@ void ListAdoption::found_list() {
 
 void ListAdoption::go_on_if_left_alone() {
   if (!is_left_alone()) return;
-  step_.notice("The other one of two voters was forgotten: going on alone.");
+  step_->notice("The other one of two voters was forgotten: going on alone.");
   const uint64_t version = electorate_.list().version + 1;
   adopt(VoterList{.version = version, .founder = founder_name(), .voters = {self_->id}}, MadeBy::kUs);
 }

@@ -3,49 +3,16 @@
 
 #include <vector>
 
-#include "node/cluster/config.h"
-#include "node/cluster/decisions/chosen_voters.h"
-#include "node/cluster/decisions/next_list.h"
-#include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
-#include "node/cluster/persisted.h"
-#include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/candidacy.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/save_requests.h"
-#include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/step_context.h"
-#include "node/cluster/state/voter_register.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
 // Who made the list that is taken over.
 enum class MadeBy : uint8_t { kOthers, kUs };
 
-struct ListAdoptionUses {
-  const Config& config_;
-  StepContext& step_;
-  SaveRequests& saves_;
-  const Membership& nodes_;
-  Node* const self_;
-  const SlotOwners& slots_;
-  OwnRecords& own_;
-  VoterRegister& electorate_;
-  ListState& lists_;
-  Candidacy& election_;
-  Acceptor& acceptor_;
-  const Voters& voters_;
-  Messenger& messenger_;
-  Heartbeats& heartbeats_;
-  ChosenVoters& chosen_voters_;
-  NextList& next_list_;
-};
-
-class ListAdoption : private ListAdoptionUses {
+class ListAdoption : Context {
  public:
-  explicit ListAdoption(const ListAdoptionUses& uses) : ListAdoptionUses(uses) {}
+  using Context::Context;
 
   void adopt(const bus::VoterList& list, MadeBy by = MadeBy::kOthers);
   // CLUSTER FORGET must wait: without this voter's answer the list could not be changed any more.

@@ -1,12 +1,12 @@
 // The classic rules change the list by one voter at a time. electorate.cc has the reasons.
 #include "node/cluster/decisions/next_list.h"
 
-#include <algorithm>
-#include <optional>
-#include <vector>
-
+#include "node/cluster/decisions/chosen_voters.h"
 #include "node/cluster/quorum/voter_list.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
+#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 namespace {
@@ -23,7 +23,7 @@ VoterList next_version(const VoterList& list) {
 }  // namespace
 
 bool NextList::must_give_way() const {
-  return lists_.rival.heard && step_.now - *lists_.rival.heard < kRivalForgotten;
+  return lists_.rival.heard && now() - *lists_.rival.heard < kRivalForgotten;
 }
 
 // One voter less, ourselves last; version 0: what is left decides nothing any more.
@@ -56,7 +56,7 @@ std::vector<NodeId> NextList::newcomers(const VoterList& list, bool primaries) c
 
 // A single voter waits a while for those who have just been told of the list: all are to be taken on at once.
 bool NextList::others_will_follow() const {
-  if (!electorate_.held_since() || step_.now - *electorate_.held_since() >= kFoundingDelay) return false;
+  if (!electorate_.held_since() || now() - *electorate_.held_since() >= kFoundingDelay) return false;
   return std::any_of(nodes_.begin(), nodes_.end(), [&](const Node* n) {
     return n != self_ && n->is_guccho() && is_reachable(*n) && n->own.electorate_tag == 0;
   });

@@ -3,28 +3,13 @@
 
 #include <vector>
 
-#include "node/cluster/decisions/chosen_voters.h"
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/step_context.h"
-#include "node/cluster/state/voter_register.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct NextListUses {
-  const StepContext& step_;
-  const Membership& nodes_;
-  Node* const self_;
-  const VoterRegister& electorate_;
-  const ListState& lists_;
-  const Voters& voters_;
-  ChosenVoters& chosen_voters_;
-};
-
-class NextList : private NextListUses {
+class NextList : Context {
  public:
-  explicit NextList(const NextListUses& uses) : NextListUses(uses) {}
+  using Context::Context;
 
   bus::VoterList choose();
   bool is_proposer();

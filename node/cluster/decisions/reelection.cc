@@ -11,12 +11,20 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <optional>
-#include <vector>
-
-#include "node/cluster/quorum/tally.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/queries/move_checks.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/roles/manual_failover.h"
+#include "node/cluster/state/candidacy.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
+#include "node/cluster/state/service_state.h"
+#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 namespace {
@@ -42,7 +50,7 @@ bool Reelection::has_live_rival(const Node& primary) {
 }
 
 bool Reelection::needs_reelection() {
-  if (!slot_primary(*self_) || !data_.loaded || data_.awaiting.active || !saves_.can_save()) return false;
+  if (!slot_primary(*self_) || !data_.loaded || data_.awaiting.active || !files_->can_save()) return false;
   const auto has_failed = [&](const bus::OpenVote& vote) { return is_for_failed_rival(vote, *self_); };
   const bool has_failed_rival =
       std::ranges::any_of(acceptor_.votes(), has_failed) || (rival_during_move_ && has_failed(*rival_during_move_));
@@ -61,16 +69,16 @@ bool Reelection::rules_out_claim() const {
 void Reelection::begin_round() {
   const CurrentEpoch epoch = acceptor_.begin_epoch();
   acceptor_.vote_for_self();
-  saves_.save_now();
-  step_.notice(
+  files_->save_now();
+  step_->notice(
       fmt::format("A candidate for this shard has failed. This primary stands again, in epoch {}.", epoch.value));
   const bus::Claim claim{.from = self_->id,
                          .to = self_->id,
                          .epoch = ConfigEpoch(epoch.value),
                          .kept_epoch = self_->config_epoch,
                          .kept = slots_.of(*self_)->ranges()};
-  round_.emplace(rounds_, claim, step_.now);
-  began_ = step_.now;
+  round_.emplace(static_cast<const Context&>(*this), claim, now());
+  began_ = now();
   claim_holders_.clear();
   election_.set_stands_again(true);
 }
@@ -83,24 +91,24 @@ void Reelection::end_round() {
 // Each round costs every voter a write. On slow disks the elections of other shards need time in between.
 void Reelection::try_later(Millis least_pause) {
   end_round();
-  not_before_ = step_.now + least_pause + step_.jitter(config_.node_timeout + 16 * saves_.delay.get());
+  not_before_ = now() + least_pause + step_->jitter(config_.node_timeout + 16 * files_->disk_delay());
 }
 
 void Reelection::win() {
-  step_.mark(move_checks_.is_moving() ? Mark::kReelectedBesideMove : Mark::kReelected);
+  step_->mark(move_checks_.is_moving() ? Mark::kReelectedBesideMove : Mark::kReelected);
   acceptor_.inherit_promises(round_->told());
   self_->config_epoch = round_->subject().epoch;
   end_round();
   // As any winner, it acknowledges nothing before a majority has a roster of its new epoch.
   members_.proposed = members_.opened = false;
-  saves_.must_save();
-  step_.notice(fmt::format("This primary was elected again, in epoch {}.", self_->config_epoch.value));
+  files_->must_save();
+  step_->notice(fmt::format("This primary was elected again, in epoch {}.", self_->config_epoch.value));
   manual_failovers_.end();
   heartbeats_.broadcast_pong();
 }
 
 Step Reelection::judge_reelection(const Node& primary, const bus::Claim& claim) {
-  if (!saves_.can_save() || !voters_.is_voter(*self_) || electorate_.unsure() || voters_.accepted_small_list())
+  if (!files_->can_save() || !voters_.is_voter(*self_) || electorate_.unsure() || voters_.accepted_small_list())
     return Step::kNews;
   if (claim.to != primary.id || has_live_rival(primary)) return Step::kNews;
   const std::optional<Objection> objection = acceptor_.agree(Proposal::of_reelection(primary, claim));
@@ -128,13 +136,13 @@ void Reelection::learn_of_failed_candidates(const bus::Ledger& ledger) {
 
 void Reelection::run() {
   if (!needs_reelection() || (round_ && round_->subject().kept_epoch != self_->config_epoch)) return end_round();
-  if (step_.now < not_before_) return;
+  if (now() < not_before_) return;
   if (!round_) begin_round();
   if (round_->is_won(true) && (!move_checks_.is_moving() || rules_out_claim())) return win();
   // The votes of this round block the claim, so the two take turns.
-  if (move_checks_.is_moving() && step_.now - began_ > election_.deadline()) return try_later(2 * config_.node_timeout);
-  if (step_.now < round_->ask_at()) return;
-  round_->ask_again_at(step_.now + timing_.repeat_period(kAskForReelectionAgain));
+  if (move_checks_.is_moving() && now() - began_ > election_.deadline()) return try_later(2 * config_.node_timeout);
+  if (now() < round_->ask_at()) return;
+  round_->ask_again_at(now() + timing_.repeat_period(kAskForReelectionAgain));
   for (Node* n : nodes_) {
     if (voters_.is_voter(*n) && n->version.knows_healing())
       messenger_.send_claim_message(*n, Step::kAskReelection, round_->subject());

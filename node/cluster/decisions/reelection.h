@@ -4,51 +4,14 @@
 #include <optional>
 #include <set>
 
-#include "node/cluster/config.h"
-#include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
-#include "node/cluster/queries/bus_timing.h"
-#include "node/cluster/queries/move_checks.h"
-#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/context.h"
 #include "node/cluster/quorum/round.h"
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/roles/manual_failover.h"
-#include "node/cluster/state/candidacy.h"
-#include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/save_requests.h"
-#include "node/cluster/state/service_state.h"
-#include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/step_context.h"
-#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 
-struct ReelectionUses {
-  const Config& config_;
-  StepContext& step_;
-  SaveRequests& saves_;
-  const Membership& nodes_;
-  Node* const self_;
-  const SlotOwners& slots_;
-  const VoterRegister& electorate_;
-  const LocalData& data_;
-  Candidacy& election_;
-  MemberState& members_;
-  Acceptor& acceptor_;
-  const RoundContext& rounds_;
-  const Voters& voters_;
-  const BusTiming& timing_;
-  const MoveChecks& move_checks_;
-  Messenger& messenger_;
-  Heartbeats& heartbeats_;
-  ManualFailovers& manual_failovers_;
-};
-
-class Reelection : private ReelectionUses {
+class Reelection : Context {
  public:
-  explicit Reelection(const ReelectionUses& uses) : ReelectionUses(uses) {}
+  using Context::Context;
 
   void tell_of_failed_candidates();
   void learn_of_failed_candidates(const bus::Ledger& ledger);

@@ -3,16 +3,21 @@
 
 #include <fmt/core.h>
 
-#include <string>
-#include <string_view>
-#include <utility>
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/queries/copy.h"
+#include "node/cluster/queries/copy_age.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/quorum/proposal.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 
 // The reasons beside the acceptor's conflicts. Empty: there is none.
 std::string Voting::reason_to_refuse(const Node& sender, const bus::Header& h) {
   const bool force = (h.message_flags & bus::kMessageForceAck) != 0;
-  if (!saves_.can_save()) return "StateNotSaved: " + saves_.error;
+  if (!files_->can_save()) return "StateNotSaved: " + files_->error();
   if (sender.is_primary()) return "it is a master node";
   if (sender.primary == nullptr) return "I don't know its master";
   const Node& primary = *sender.primary;
@@ -24,8 +29,8 @@ std::string Voting::reason_to_refuse(const Node& sender, const bus::Header& h) {
   const Millis wait = config_.node_timeout * 2;
   // The one that we voted for may stand again: it has not won, or it would not ask.
   const bool another = primary.voted_replica != sender.id || !sender.is_guccho();
-  if (another && primary.voted_time && step_.now - *primary.voted_time < wait) {
-    const auto left = std::chrono::ceil<Millis>(wait - (step_.now - *primary.voted_time));
+  if (another && primary.voted_time && now() - *primary.voted_time < wait) {
+    const auto left = std::chrono::ceil<Millis>(wait - (now() - *primary.voted_time));
     return fmt::format("an earlier vote in its shard holds for another {} ms", left.count());
   }
   return {};
@@ -35,7 +40,7 @@ void Voting::report_refusal(const Node& sender, const bus::Header& h, std::strin
   const auto denied = std::pair(sender.id, h.current_epoch);
   const LogLevel level = denied == last_denied_ ? LogLevel::kDebug : LogLevel::kNotice;  // it asks again and again
   last_denied_ = denied;
-  step_.log(level, fmt::format("Failover auth denied to {}: {}", sender.id.view(), why));
+  step_->log(level, fmt::format("Failover auth denied to {}: {}", sender.id.view(), why));
 }
 
 // May we vote for this candidate at all? Both must count by the same voters, or two majorities need not meet.
@@ -53,7 +58,7 @@ void Voting::on_auth_request(Node& sender, const bus::Message& request) {
   const bus::Header& h = request.header;
   const auto* body = std::get_if<bus::ClaimBody>(&request.body);
   const bus::Standing standing = body != nullptr ? body->standing : bus::Standing();
-  sender.stood_at = step_.now;
+  sender.stood_at = now();
   if (body != nullptr) acceptor_.learn_rosters(body->ledger);
   if (!same_electorate(h)) {
     if (voters_.is_voter(*self_)) report_refusal(sender, h, "it counts by other voters, or ours are not certain");
@@ -67,7 +72,7 @@ void Voting::on_auth_request(Node& sender, const bus::Message& request) {
       m.body = bus::ClaimBody{.ledger = messenger_.make_ledger(), .witness = copies_.witness_for(sender)};
     messenger_.send_to(sender, std::move(m));
   };
-  if (acceptor_.has_voted_for(sender.id, h.current_epoch) && saves_.can_save()) {
+  if (acceptor_.has_voted_for(sender.id, h.current_epoch) && files_->can_save()) {
     vote();  // in case the first was lost
     return;
   }
@@ -85,11 +90,11 @@ void Voting::on_auth_request(Node& sender, const bus::Message& request) {
     }
     return;
   }
-  sender.primary->voted_time = step_.now;
+  sender.primary->voted_time = now();
   sender.primary->voted_replica = sender.id;
-  step_.notice(
+  step_->notice(
       fmt::format("Failover auth granted to {} for epoch {}", sender.id.view(), acceptor_.current_epoch().value));
-  step_.count("guccho_cluster_votes_total");
+  step_->count("guccho_cluster_votes_total");
   vote();
 }
 

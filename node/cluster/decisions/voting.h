@@ -5,35 +5,13 @@
 #include <string_view>
 #include <utility>
 
-#include "node/cluster/config.h"
-#include "node/cluster/messages/messenger.h"
-#include "node/cluster/queries/copy.h"
-#include "node/cluster/queries/copy_age.h"
-#include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/save_requests.h"
-#include "node/cluster/state/step_context.h"
-#include "node/cluster/state/voter_register.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct VotingUses {
-  const Config& config_;
-  StepContext& step_;
-  const SaveRequests& saves_;
-  Node* const self_;
-  const VoterRegister& electorate_;
-  Acceptor& acceptor_;
-  const Voters& voters_;
-  const Copies& copies_;
-  const CopyAge& copy_age_;
-  Messenger& messenger_;
-};
-
-class Voting : private VotingUses {
+class Voting : Context {
  public:
-  explicit Voting(const VotingUses& uses) : VotingUses(uses) {}
+  using Context::Context;
 
   void on_auth_request(Node& sender, const bus::Message& request);
 

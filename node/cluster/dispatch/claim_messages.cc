@@ -1,6 +1,18 @@
 // The ledger is taken in first, so each rule judges by the sender's knowledge too.
 #include "node/cluster/dispatch/claim_messages.h"
 
+#include "node/cluster/decisions/claims.h"
+#include "node/cluster/decisions/election.h"
+#include "node/cluster/decisions/epochs.h"
+#include "node/cluster/decisions/reelection.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/roles/arrival.h"
+#include "node/cluster/roles/ownership.h"
+#include "node/cluster/roles/roster.h"
+
 namespace guccho::cluster {
 namespace {
 
@@ -26,7 +38,7 @@ void ClaimMessages::on_claim_message(Node& sender, const bus::Message& m) {
       return reelection_.on_reelection_request(sender, body.claim);
     case Step::kPromises:
       sender.promises_of_list = m.header.own ? m.header.own->electorate_tag : 0;
-      sender.promises_at = step_.now;
+      sender.promises_at = now();
       break;
     case Step::kAskPromises:
       messenger_.send_claim_message(sender, Step::kPromises);

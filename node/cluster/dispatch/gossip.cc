@@ -3,9 +3,19 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <string>
-#include <utility>
+#include "node/cluster/decisions/list_adoption.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/peers/failure.h"
+#include "node/cluster/peers/links.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/roles/recovery.h"
+#include "node/cluster/roles/roots.h"
+#include "node/cluster/roles/roster.h"
+#include "node/cluster/roles/twin_writes.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
 
 namespace guccho::cluster {
 namespace {
@@ -19,9 +29,9 @@ constexpr Millis kClockSlack{500};
 void GossipIntake::learn_pong_time(Node& node, const bus::Gossip& g) {
   if ((g.flags & kUnreachable) != 0 || node.ping_sent || node.is_reported()) return;
   const UnixMillis when{std::chrono::seconds(g.pong_received_s)};
-  if (when > step_.wall + kClockSlack) return;
-  const Instant at = step_.now - std::min(step_.wall - when, Millis{std::chrono::hours(24)});
-  if (!node.pong_received || at > *node.pong_received) node.pong_received = std::min(at, step_.now);
+  if (when > step_->wall + kClockSlack) return;
+  const Instant at = now() - std::min(step_->wall - when, Millis{std::chrono::hours(24)});
+  if (!node.pong_received || at > *node.pong_received) node.pong_received = std::min(at, now());
 }
 
 // We cannot reach it, somebody can, at another address.
@@ -36,10 +46,10 @@ void GossipIntake::learn_address(Node& node, const bus::Gossip& g) {
   node.bus_port = g.bus_port;
   node.ports_confirmed = false;
   node.clear(bus::kFlagNoAddr);
-  node.connect_after = step_.now;
+  node.connect_after = now();
   links_.open_link(node);
-  saves_.later = true;
-  step_.changed(Urgency::kTick);
+  files_->save_later();
+  step_->changed(Urgency::kTick);
 }
 
 void GossipIntake::on_known(Node& sender, Node& node, const bus::Gossip& g) {
@@ -67,7 +77,7 @@ void GossipIntake::on_unknown(const bus::Gossip& g) {
   n->port = g.port;
   n->other_port = g.plain_port;
   n->bus_port = g.bus_port;
-  saves_.later = true;
+  files_->save_later();
   links_.open_link(*n);
 }
 
@@ -86,15 +96,15 @@ void GossipIntake::on_gossip(Node* sender, const bus::PingBody& body) {
 void GossipIntake::on_extensions(Node& sender, const bus::Extensions& x) {
   if (const std::string hostname = x.hostname.value_or(""); hostname != sender.hostname) {
     sender.hostname = hostname;
-    saves_.later = true;
-    step_.changed(Urgency::kTick);
+    files_->save_later();
+    step_->changed(Urgency::kTick);
   }
   if (x.shard_id) {
     // Until Valkey knows our shard it puts our replicas into others, and would mistake a failover among them.
     if (!std::exchange(sender.takes_shard_id, true) && sender.version.is_valkey()) heartbeats_.send_ping(sender);
     if (std::exchange(sender.shard_id, *x.shard_id) != *x.shard_id) {
-      step_.changed(Urgency::kTick);
-      saves_.later |= !(sender.primary != nullptr ? *sender.primary : sender).owns_slots();
+      step_->changed(Urgency::kTick);
+      if (!(sender.primary != nullptr ? *sender.primary : sender).owns_slots()) files_->save_later();
     }
     // A primary may have taken another one (its own file was lost): a replica is of its primary's shard. Until that
     // primary has heard a replica it does not say which one it took: data that an earlier primary of the shard left
@@ -103,14 +113,14 @@ void GossipIntake::on_extensions(Node& sender, const bus::Extensions& x) {
     if (back) data_.shard_made_up = false;
     if ((&sender == self_->primary || back) && self_->shard_id != sender.shard_id) {
       self_->shard_id = own_.shard_id = sender.shard_id;
-      saves_.own_file = true;
+      files_->save_state_file();
     }
   }
   const auto client = (x.client_address ? x.client_address : x.valkey_client_address).value_or(bus::ClientAddress());
   if (const std::string zone = x.zone.value_or(""); client != sender.client || zone != sender.zone) {
     sender.client = client;
     sender.zone = zone;
-    step_.changed(Urgency::kTick);
+    step_->changed(Urgency::kTick);
   }
   if (x.history) {
     roots_.on_history_info(sender, *x.history);
@@ -119,7 +129,7 @@ void GossipIntake::on_extensions(Node& sender, const bus::Extensions& x) {
   if (x.generation) {
     sender.placement = x.placement.value_or(bus::Placement());
     rosters_.compare_rosters(sender, *x.generation);
-    if (sender.generation != *x.generation) step_.changed(Urgency::kTick);
+    if (sender.generation != *x.generation) step_->changed(Urgency::kTick);
     sender.generation = *x.generation;
     sender.generation_heard = true;
     recovery_.on_generation(sender);
@@ -129,20 +139,20 @@ void GossipIntake::on_extensions(Node& sender, const bus::Extensions& x) {
   for (const bus::ForgottenNode& f : x.forgotten) {
     Node* n = nodes_.find(f.id);
     if (n == self_ && sender.is_guccho()) {
-      step_.notice(fmt::format("Node {} was told to forget this node.", sender.id.view()));
-      sender.forgot_us_until = step_.now + kForgetBan;
-      step_.changed(Urgency::kNow);
+      step_->notice(fmt::format("Node {} was told to forget this node.", sender.id.view()));
+      sender.forgot_us_until = now() + kForgetBan;
+      step_->changed(Urgency::kNow);
     }
     if (n == nullptr || n == self_ || n == &sender || n == self_->primary) continue;
     const auto ttl = std::min(std::chrono::seconds(f.ttl_s), kForgetBan);
     // Met again since it was forgotten: an administrator's newer wish.
-    if (n->met_at && *n->met_at >= step_.now - (kForgetBan - ttl) - std::chrono::seconds(1)) continue;
+    if (n->met_at && *n->met_at >= now() - (kForgetBan - ttl) - std::chrono::seconds(1)) continue;
     if (list_adoption_.is_vote_needed(*n)) continue;  // the next heartbeat tells it again
     nodes_.ban(f.id, ttl);
     heartbeats_.send_farewell(*n);
     links_.remove_node(*n);
     list_adoption_.report_lost_voters();
-    saves_.save_now();
+    files_->save_now();
   }
 }
 

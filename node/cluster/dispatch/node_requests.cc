@@ -3,7 +3,27 @@
 
 #include <fmt/core.h>
 
-#include <vector>
+#include "node/cluster/decisions/epochs.h"
+#include "node/cluster/decisions/failovers.h"
+#include "node/cluster/decisions/list_adoption.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/peers/failure.h"
+#include "node/cluster/peers/handshake.h"
+#include "node/cluster/peers/links.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/queries/roster_checks.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/roles/manual_failover.h"
+#include "node/cluster/roles/recovery.h"
+#include "node/cluster/roles/role_changes.h"
+#include "node/cluster/roles/roots.h"
+#include "node/cluster/state/candidacy.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/move_state.h"
+#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 namespace {
@@ -43,7 +63,7 @@ Answer NodeRequests::handle(const request::Forget& r) {
   heartbeats_.send_farewell(*n);
   links_.remove_node(*n);
   list_adoption_.report_lost_voters();
-  saves_.must_save();
+  files_->must_save();
   return "OK";
 }
 
@@ -63,7 +83,7 @@ Answer NodeRequests::handle(const request::Replicate& r) {
   }
   if (self_->primary != n) roots_.release_redundant_copy();
   roles_.follow(*n, "CLUSTER REPLICATE");
-  saves_.must_save();
+  files_->must_save();
   return "OK";
 }
 
@@ -73,14 +93,14 @@ Answer NodeRequests::handle(const request::Detach&) {
   election_.cancel();
   manual_failovers_.end();
   moves_.of_primary = {};
-  self_->shard_id = own_.shard_id = step_.rng.node_id();
+  self_->shard_id = own_.shard_id = step_->rng.node_id();
   own_.held = {.source = self_->id, .generation = own_.generation};
   own_.outdated.reset();
   data_.held_partial = false;
-  saves_.own_file = true;
-  saves_.must_save();
-  step_.emit(FlushData{});
-  step_.emit(PromoteSelf{.reason = "CLUSTER REPLICATE NO ONE"});
+  files_->save_state_file();
+  files_->must_save();
+  step_->emit(FlushData{});
+  step_->emit(PromoteSelf{.reason = "CLUSTER REPLICATE NO ONE"});
   heartbeats_.broadcast_pong();
   return "OK";
 }
@@ -108,8 +128,8 @@ Answer NodeRequests::handle(const request::Reset& r) {
   }
   nodes_.lift_all_bans();
   if (was_replica) {
-    step_.emit(FlushData{});
-    step_.emit(PromoteSelf{.reason = "CLUSTER RESET"});
+    step_->emit(FlushData{});
+    step_->emit(PromoteSelf{.reason = "CLUSTER RESET"});
   }
   data_.awaiting = AwaitingTakeover();
   data_.restart = RestartCheck();
@@ -117,21 +137,21 @@ Answer NodeRequests::handle(const request::Reset& r) {
   // The cluster and its voter list are left; the generation goes on counting, as long as the name is kept. Who meets
   // the cluster again under that name has forgotten what it did there as a voter.
   const bool forgets = !r.hard && (own_.forgot || electorate_.list().version != 0);
-  own_ = OwnRecords{.generation = own_.generation, .shard_id = step_.rng.node_id(), .forgot = forgets};
+  own_ = OwnRecords{.generation = own_.generation, .shard_id = step_->rng.node_id(), .forgot = forgets};
   electorate_ = VoterRegister({.unsure = forgets});
   acceptor_.reset(r.hard);
-  lists_.forgot_at = step_.now;
+  lists_.forgot_at = now();
   self_->shard_id = own_.shard_id;
   self_->clear(bus::kFlagMigrateTo);
   if (r.hard) {
     self_->config_epoch = ConfigEpoch();
-    links_.rename_node(*self_, step_.rng.node_id());
-    step_.notice(fmt::format("Node hard reset, now I'm {}", self_->id.view()));
+    links_.rename_node(*self_, step_->rng.node_id());
+    step_->notice(fmt::format("Node hard reset, now I'm {}", self_->id.view()));
   }
   own_.held = {.source = self_->id, .generation = own_.generation};
   data_.held_partial = false;
-  saves_.own_file = true;
-  saves_.must_save();
+  files_->save_state_file();
+  files_->must_save();
   return "OK";
 }
 
@@ -143,7 +163,7 @@ Answer NodeRequests::handle(const request::SetConfigEpoch& r) {
   if (self_->config_epoch.value != 0) return refuse(Kind::kEpochFixed, "ERR Node config epoch is already non-zero");
   self_->config_epoch = r.epoch;
   acceptor_.observe_epoch(CurrentEpoch(r.epoch.value));
-  saves_.must_save();
+  files_->must_save();
   return "OK";
 }
 
@@ -158,7 +178,7 @@ Answer NodeRequests::handle(const request::BumpEpoch&) {
 }
 
 Answer NodeRequests::handle(const request::SaveConfig&) {
-  saves_.must_save();
+  files_->must_save();
   return "OK";
 }
 

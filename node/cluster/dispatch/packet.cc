@@ -3,7 +3,38 @@
 
 #include <fmt/core.h>
 
-#include <utility>
+#include "node/cluster/decisions/claims.h"
+#include "node/cluster/decisions/election.h"
+#include "node/cluster/decisions/electorate.h"
+#include "node/cluster/decisions/epochs.h"
+#include "node/cluster/decisions/reelection.h"
+#include "node/cluster/decisions/voting.h"
+#include "node/cluster/dispatch/claim_messages.h"
+#include "node/cluster/dispatch/gossip.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/health/port_probes.h"
+#include "node/cluster/health/relief.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/peers/admission.h"
+#include "node/cluster/peers/answers.h"
+#include "node/cluster/peers/failure.h"
+#include "node/cluster/peers/flat_bus.h"
+#include "node/cluster/peers/handshake.h"
+#include "node/cluster/peers/incarnation.h"
+#include "node/cluster/peers/links.h"
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/queries/copy_age.h"
+#include "node/cluster/queries/fitness.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/roles/manual_failover.h"
+#include "node/cluster/roles/ownership.h"
+#include "node/cluster/roles/roster.h"
+#include "node/cluster/roles/shard_moves.h"
+#include "node/cluster/roles/twin_writes.h"
+#include "node/cluster/state/bus_state.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
 namespace {
@@ -34,24 +65,24 @@ bool has_forgotten_its_epoch(const Node& sender, const bus::Header& h) {
 // What every message of a known node says about it.
 void Packets::learn_from_header(Node& sender, const bus::Header& h) {
   if (h.cluster_ok && !h.primary) copy_age_.note_serving(sender);
-  sender.heard = step_.now;
+  sender.heard = now();
   if ((h.message_flags & bus::kMessageExtensions) != 0) sender.takes_extensions = true;
   const PeerVersion version = sender_version(h);
-  if (std::exchange(sender.version, version) != version) step_.changed(Urgency::kTick);
+  if (std::exchange(sender.version, version) != version) step_->changed(Urgency::kTick);
   // After its restart a node may not know yet that we would understand it: what it said before holds.
   const bus::OwnHeader own = h.own.value_or(bus::OwnHeader());
   if (sender.own != own && (own.meant || !h.own)) {
     sender.own = own;
-    step_.changed(Urgency::kTick);  // whether its reach counts (state.cc)
+    step_->changed(Urgency::kTick);  // whether its reach counts (state.cc)
   }
   epochs_.observe_epochs(sender, h);
   if (sender.offset != h.offset) {
     sender.offset = h.offset;
-    step_.changed(Urgency::kRefresh);
+    step_->changed(Urgency::kRefresh);
   }
   if (((sender.flags ^ h.flags) & bus::kFlagNoFailover) != 0) {
     sender.flags ^= bus::kFlagNoFailover;
-    step_.changed(Urgency::kTick);
+    step_->changed(Urgency::kTick);
   }
   if (&sender == self_->primary && (h.message_flags & bus::kMessagePaused) != 0)
     manual_failovers_.on_paused_primary(h.offset);
@@ -76,27 +107,27 @@ void Packets::learn_successor(const Node& sender, const bus::Header& h) {
 
 void Packets::measure_round_trip(const Node& n) {
   if (!n.ping_sent || *n.ping_sent != n.last_ping) return;  // of a repeated PING we cannot tell which was answered
-  const Micros sample = step_.now - *n.ping_sent;
+  const Micros sample = now() - *n.ping_sent;
   bus_.round_trip = bus_.round_trip.count() == 0 ? sample : (bus_.round_trip * 7 + sample) / 8;
 }
 
 void Packets::on_pong(Node& n) {
   measure_round_trip(n);
-  n.pong_received = step_.now;
+  n.pong_received = now();
   n.ping_sent.reset();
   n.answered_here = true;
   n.is_known_late = false;
   n.only_sends_since.reset();
-  if (n.version.knows_healing() && !std::exchange(n.link_light, true)) step_.act(UseLightFrames{n.link});
+  if (n.version.knows_healing() && !std::exchange(n.link_light, true)) step_->act(UseLightFrames{n.link});
   if (n.met_at && !n.pinged_us) nodes_.touch(n);
-  step_.changed(Urgency::kRefresh);
+  step_->changed(Urgency::kRefresh);
   suspicions_.on_reachable(n);
 }
 
 // Another node answers at the address we knew for this one. Without an address it is found again by gossip.
 void Packets::on_stranger_at_address(Node& n, const NodeId& stranger) {
-  step_.log(LogLevel::kDebug, fmt::format("At the address of node {}, a PONG came from node {}",
-                                          n.id.view(), stranger.view()));
+  step_->log(LogLevel::kDebug,
+             fmt::format("At the address of node {}, a PONG came from node {}", n.id.view(), stranger.view()));
   if (n.link_by_name) return links_.close_link(n);  // it says nothing about the address that we know
   n.set(bus::kFlagNoAddr);
   n.ip.clear();
@@ -105,8 +136,8 @@ void Packets::on_stranger_at_address(Node& n, const NodeId& stranger) {
   n.bus_port = 0;
   n.ports_confirmed = false;
   links_.close_link(n);
-  saves_.later = true;
-  step_.changed(Urgency::kTick);
+  files_->save_later();
+  step_->changed(Urgency::kTick);
   // Without the suspicion, peers would tell each other the old address again and again.
   suspicions_.on_evidence_of_death(n, "another node answers at its address");
 }
@@ -150,9 +181,9 @@ void Packets::on_heartbeat(const MessageReceived& e) {
     learn_from_header(*sender, h);
     if (h.type == MessageType::kPing) {
       // The PING may be of its side of a handshake, which it may still give up. With Redis only the time tells.
-      const bool late = sender->met_at && step_.now - *sender->met_at >= timing_.handshake_timeout();
+      const bool late = sender->met_at && now() - *sender->met_at >= timing_.handshake_timeout();
       sender->pinged_us |= late && (!h.own || h.own->meant);
-      if (std::exchange(sender->forgot_us_until, Instant()) > step_.now) step_.changed(Urgency::kNow);
+      if (std::exchange(sender->forgot_us_until, Instant()) > now()) step_->changed(Urgency::kNow);
       handshakes_.update_address(*sender, e);
       answers_.on_ping_of_member(*sender, e.link);
     }
@@ -210,32 +241,32 @@ void Packets::on_health_note(Node& sender, const HealthNote& note) {
 
 void Packets::on_publish(const bus::Message& m) {
   const auto& body = std::get<bus::PublishBody>(m.body);
-  step_.act(DeliverPublish{
+  step_->act(DeliverPublish{
       .sharded = m.header.type == MessageType::kPublishShard, .channel = body.channel, .message = body.message});
 }
 
 void Packets::on_event(const MessageReceived& e) {
   const bus::Header& h = e.message->header;
   const auto type = static_cast<size_t>(h.type);
-  if (type < step_.stats.received.size()) ++step_.stats.received[type];
-  step_.changed(Urgency::kRefresh);
+  if (type < step_->stats.received.size()) ++step_->stats.received[type];
+  step_->changed(Urgency::kRefresh);
   Node* sender = nodes_.find(h.sender);
   const bool is_member = sender != nullptr && sender != self_ && !sender->in_handshake();
   if (is_member && !incarnations_.admits_process(*sender, e)) return;
-  if (is_member && e.link != sender->link) sender->heard_inbound = step_.now;
+  if (is_member && e.link != sender->link) sender->heard_inbound = now();
   if (is_heartbeat(h.type)) {
     on_heartbeat(e);
     return;
   }
   if (!is_member) {
-    step_.count("guccho_cluster_bus_unknown_sender_total");
+    step_->count("guccho_cluster_bus_unknown_sender_total");
     return;
   }
   if (h.type == MessageType::kAlive) {
-    if (sender->is_guccho()) sender->heard = step_.now;
+    if (sender->is_guccho()) sender->heard = now();
     sender->only_sends_since.reset();
     // The link is not to blame for a late answer. While it was replaced, this node could send no sign of life itself.
-    if (sender->link_open) sender->link_since = step_.now;
+    if (sender->link_open) sender->link_since = now();
     return;
   }
   if (e.link != sender->link) answers_.on_inbound_message(*sender, e.link);

@@ -5,10 +5,14 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <optional>
-#include <utility>
-#include <vector>
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/peers/admission.h"
+#include "node/cluster/peers/answers.h"
+#include "node/cluster/peers/failure.h"
+#include "node/cluster/peers/handshake.h"
+#include "node/cluster/peers/links.h"
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/state/membership.h"
 
 namespace guccho::cluster {
 namespace {
@@ -29,7 +33,7 @@ Instant PeerTicks::next_look(const Node& n) {
   const Micros half = timing_.peer_timeout() / 2;
   Instant at = Instant::max();
   const auto by = [&at](Instant t) { at = std::min(at, t); };
-  if (timeout != config_.node_timeout) by(step_.now + config_.node_timeout / 2);  // the timeout may shrink again
+  if (timeout != config_.node_timeout) by(now() + config_.node_timeout / 2);  // the timeout may shrink again
   if (n.in_handshake()) by(past(n.known_since, timing_.handshake_timeout()));
   if (n.link.value == 0) {
     // Without an address it waits to be found.
@@ -43,14 +47,14 @@ Instant PeerTicks::next_look(const Node& n) {
             Micros(0)));
     by(past(n.last_ping, half));
   } else if (n.is_watched) {
-    by(n.pong_received ? past(timing_.ping_due_after(n, *n.pong_received), Micros(0)) : step_.now);
+    by(n.pong_received ? past(timing_.ping_due_after(n, *n.pong_received), Micros(0)) : now());
     if (n.met_at && !n.pinged_us) by(std::max(*n.met_at, n.met_again) + timing_.handshake_timeout());
   }
   if (n.ping_sent && !n.pfail_now() && !n.has(bus::kFlagFail | bus::kFlagHandshake)) {
     // The last tick before the timeout asks for a step at its very end.
     const Instant timeout_at = past(std::max(*n.ping_sent, n.heard), timing_.silence_timeout(n));
-    const bool is_near = step_.now >= timeout_at - kTickPeriod;
-    if (is_near) step_.wake_at(timeout_at);
+    const bool is_near = now() >= timeout_at - kTickPeriod;
+    if (is_near) step_->wake_at(timeout_at);
     by(is_near ? timeout_at : timeout_at - kTickPeriod);
   }
   if (const std::optional<Instant> late_at = answers_.answer_late_at(n)) by(*late_at);
@@ -67,8 +71,7 @@ void PeerTicks::tick() {
       return Instant::max();
     }
     // A primary that was not watched may have served until now (copy_age.cc).
-    if (!std::exchange(n.is_watched, timing_.is_watched(n)) && n.is_watched && n.heard_serving)
-      n.heard_serving = step_.now;
+    if (!std::exchange(n.is_watched, timing_.is_watched(n)) && n.is_watched && n.heard_serving) n.heard_serving = now();
     links_.maintain_link(n);
     answers_.spread_late_answer(n);
     suspicions_.detect_failure(n);

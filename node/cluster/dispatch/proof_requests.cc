@@ -3,11 +3,18 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <vector>
-
+#include "node/cluster/decisions/election.h"
+#include "node/cluster/decisions/failovers.h"
+#include "node/cluster/decisions/list_adoption.h"
+#include "node/cluster/dispatch/node_requests.h"
+#include "node/cluster/persisted.h"
 #include "node/cluster/quorum/tally.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/roles/role_changes.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
+#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 namespace {
@@ -61,8 +68,8 @@ Answer ProofRequests::handle(const request::TakeoverOnProof& r) {
     return refuse(Kind::kNoCopy, "ERR This replica never held its primary's data");
   if (own_.outdated && !r.data_gone)
     return refuse(Kind::kNoCopy, "ERR This replica lacks the keys of slots that have moved to its shard");
-  step_.log(LogLevel::kWarning,
-            fmt::format("Taking over from {}: a supervisor has proof of its death.", r.node.view()));
+  step_->log(LogLevel::kWarning,
+             fmt::format("Taking over from {}: a supervisor has proof of its death.", r.node.view()));
   roles_.bump_epoch_without_consensus();
   roles_.take_over("Takeover on proof of death: this node is the primary now.");
   if (by_vote && voters_.votes_by_list()) list_adoption_.drop_voters(r.ended_voters);
@@ -89,7 +96,7 @@ Answer ProofRequests::handle(const request::ForgetOnProof& r) {
     return refuse(Kind::kPeerInUse,
                   fmt::format("ERR {} is followed by {}", r.node.view(), n->replicas.front()->id.view()));
   }
-  step_.log(
+  step_->log(
       LogLevel::kWarning,
       fmt::format("Forgetting {} and what it owned: a supervisor has proof that its data is gone.", r.node.view()));
   return node_requests_.handle(request::Forget{r.node});

@@ -3,40 +3,13 @@
 
 #include <vector>
 
-#include "node/cluster/decisions/election.h"
-#include "node/cluster/decisions/failovers.h"
-#include "node/cluster/decisions/list_adoption.h"
-#include "node/cluster/dispatch/node_requests.h"
-#include "node/cluster/persisted.h"
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/refusal.h"
-#include "node/cluster/roles/role_changes.h"
-#include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/step_context.h"
-#include "node/cluster/state/voter_register.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct ProofRequestsUses {
-  StepContext& step_;
-  const Membership& nodes_;
-  Node* const self_;
-  const OwnRecords& own_;
-  const VoterRegister& electorate_;
-  const LocalData& data_;
-  const Voters& voters_;
-  RoleChanges& roles_;
-  ListAdoption& list_adoption_;
-  Election& elections_;
-  Failovers& failovers_;
-  NodeRequests& node_requests_;
-};
-
-class ProofRequests : private ProofRequestsUses {
+class ProofRequests : Context {
  public:
-  explicit ProofRequests(const ProofRequestsUses& uses) : ProofRequestsUses(uses) {}
+  using Context::Context;
 
   Answer handle(const request::ElectOnProof& r);
   Answer handle(const request::DropVoters& r);

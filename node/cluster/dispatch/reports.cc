@@ -3,6 +3,21 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/peers/handshake.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/queries/shards.h"
+#include "node/cluster/roles/manual_failover.h"
+#include "node/cluster/state/failure_detector.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/move_state.h"
+#include "node/cluster/state/service_state.h"
+#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/state/voter_register.h"
+
 namespace guccho::cluster {
 
 void Reports::on_event(const FilesFound& e) {
@@ -13,12 +28,12 @@ void Reports::on_event(const Fitness& e) {
   data_.fitness = e;
 }
 
-void Reports::on_event(const ConfigChanged& e) {
+void Reports::on_event(const ConfigChanged& e, Config& config) {
   const Announce& old = config_.announce;
   const Announce& fresh = e.config.announce;
   const bool has_moved = old.ip != fresh.ip || old.tcp_port != fresh.tcp_port || old.tls_port != fresh.tls_port ||
                          old.bus_port != fresh.bus_port;
-  config_ = e.config;
+  config = e.config;
   nodes_.touch_all();
   handshakes_.apply_announce();
   if (!has_moved) return;
@@ -36,7 +51,7 @@ void Reports::on_event(const DatasetStatus& e) {
 }
 
 void Reports::on_event(const ReplicationStatus& e) {
-  step_.changed(e.boot != data_.replication.boot ? Urgency::kTick : Urgency::kRefresh);
+  step_->changed(e.boot != data_.replication.boot ? Urgency::kTick : Urgency::kRefresh);
   if (e.link_up || data_.replication.link_up) data_.linked_until = e.last_interaction;
   if (data_.loaded) data_.history = e.history;
   data_.replication = e;
@@ -57,42 +72,42 @@ void Reports::on_event(const PublishToCluster& e) {
 void Reports::on_event(const LightMessages& e) {
   constexpr auto kPlain = static_cast<size_t>(bus::MessageType::kPublish);
   constexpr auto kShard = static_cast<size_t>(bus::MessageType::kPublishShard);
-  step_.stats.sent[kPlain] += e.sent;
-  step_.stats.received[kPlain] += e.received;
-  step_.stats.sent[kShard] += e.shard_sent;
-  step_.stats.received[kShard] += e.shard_received;
-  step_.changed(Urgency::kRefresh);
+  step_->stats.sent[kPlain] += e.sent;
+  step_->stats.received[kPlain] += e.received;
+  step_->stats.sent[kShard] += e.shard_sent;
+  step_->stats.received[kShard] += e.shard_received;
+  step_->changed(Urgency::kRefresh);
   for (const NodeId& id : e.silent) {
     if (Node* n = nodes_.find(id); n != nullptr && !n->is_watched && !n->ping_sent) heartbeats_.send_ping(*n);
   }
 }
 
 void Reports::first_step() {
-  step_.started = step_.now;
+  step_->started = now();
   service_.started_as_primary = self_->is_primary() && self_->owns_slots();
   slots_.note_start();
   for (Node* n : nodes_) {
-    n->known_since = step_.now;
+    n->known_since = now();
     n->failed_before_start = n->failed();
     if (n->failed()) failures_.mark_failed(*n);
   }
   if (own_.shard_id.is_null()) {
     const Node* primary = self_->primary;
-    own_.shard_id = primary != nullptr && !primary->shard_id.is_null() ? primary->shard_id : step_.rng.node_id();
+    own_.shard_id = primary != nullptr && !primary->shard_id.is_null() ? primary->shard_id : step_->rng.node_id();
     self_->shard_id = own_.shard_id;
     data_.shard_made_up = self_->is_primary() && self_->owns_slots();
-    saves_.must_save_own();
+    files_->must_save_state_file();
   }
   for (const PersistedNode::Moving& m : moves_.dropped) {
-    step_.log(LogLevel::kWarning,
-              fmt::format("nodes.conf: slot {} moves to or from the unknown node {}: it does not move now",
-                          m.slot.value, m.peer.view()));
+    step_->log(LogLevel::kWarning,
+               fmt::format("nodes.conf: slot {} moves to or from the unknown node {}: it does not move now",
+                           m.slot.value, m.peer.view()));
   }
-  saves_.nodes_conf |= !moves_.dropped.empty();
+  if (!moves_.dropped.empty()) files_->save_nodes_conf();
   moves_.dropped.clear();
-  lists_.forgot_at = step_.now;
+  lists_.forgot_at = now();
   if (electorate_.unsure()) {
-    step_.notice(
+    step_->notice(
         "VotesForgotten: what this node did as a voter is not known. It votes for nobody, and nobody can elect it, "
         "until "
         "others have shown that nothing depends on that.");

@@ -1,10 +1,11 @@
 // The checks that all requests share, and their replies.
 #include "node/cluster/dispatch/requests.h"
 
-#include <optional>
-#include <utility>
-
-#include "node/cluster/refusal.h"
+#include "node/cluster/decisions/claims.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/queries/fitness.h"
+#include "node/cluster/roles/arrival.h"
+#include "node/cluster/roles/shard_moves.h"
 
 namespace guccho::cluster {
 namespace {
@@ -30,13 +31,13 @@ bool is_any(const Request& r) {
 
 void Requests::on_event(const ClientRequest& e) {
   const bool number = std::holds_alternative<request::CountFailureReports>(e.request);
-  if (!saves_.can_save() && needs_disk(e.request)) {
-    return step_.emit(
+  if (!files_->can_save() && needs_disk(e.request)) {
+    return step_->emit(
         Reply{.request = e.id,
-              .result = refuse(Kind::kStateNotSaved, "ERR StateNotSaved: nothing was changed: " + saves_.error)});
+              .result = refuse(Kind::kStateNotSaved, "ERR StateNotSaved: nothing was changed: " + files_->error())});
   }
   if (const auto fit = fitness_.check_fitness(e.request); !fit) {
-    return step_.emit(Reply{.request = e.id, .result = std::unexpected(fit.error())});
+    return step_->emit(Reply{.request = e.id, .result = std::unexpected(fit.error())});
   }
   std::optional<Answer> known = std::visit(
       [&]<class Asked>(const Asked& r) -> std::optional<Answer> {
@@ -52,7 +53,7 @@ void Requests::on_event(const ClientRequest& e) {
   const bool changes_owner = std::holds_alternative<request::ClaimReceived>(e.request) ||
                              std::holds_alternative<request::GiveSlots>(e.request);
   if (changes_owner && answer) return move_news_.answer_when_known(e.id, *answer);
-  step_.emit(Reply{.request = e.id, .result = std::move(answer), .integer = number});
+  step_->emit(Reply{.request = e.id, .result = std::move(answer), .integer = number});
 }
 
 // Slots may leave a node without a disk, and moves that are under way may end.

@@ -3,8 +3,18 @@
 
 #include <fmt/core.h>
 
-#include <array>
-#include <optional>
+#include "node/cluster/dispatch/node_requests.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/queries/roster_checks.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/roles/leftovers.h"
+#include "node/cluster/roles/role_changes.h"
+#include "node/cluster/roles/shard_moves.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/move_state.h"
+#include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
 namespace {
@@ -26,7 +36,7 @@ Answer SlotRequests::handle(const request::AddSlots& r) {
     slots_.assign(s, *self_);
   });
   move_news_.tell_moves();  // a replica may take new keys of these slots for the remains of a move
-  saves_.must_save();
+  files_->must_save();
   return "OK";
 }
 
@@ -40,7 +50,7 @@ Answer SlotRequests::handle(const request::DelSlots& r) {
     moves_.migrating.erase(s.value);
     slots_.unassign(s);
   });
-  saves_.must_save();
+  files_->must_save();
   return "OK";
 }
 
@@ -48,7 +58,7 @@ Answer SlotRequests::handle(const request::FlushSlots&) {
   if (!data_.non_empty.empty()) return refuse(Kind::kNotEmpty, "ERR DB must be empty to perform CLUSTER FLUSHSLOTS.");
   slots_.unassign_all(*self_);
   moves_.migrating.clear();
-  saves_.must_save();
+  files_->must_save();
   return "OK";
 }
 
@@ -76,9 +86,9 @@ OrRefusal<Node*> SlotRequests::setslot_target(Slot slot, const NodeId& id, const
 // A slot was opened for a move key by key, or closed. Our replicas hear of it before the answer; should this process
 // end, it is they who must know. The disk has time: a process that comes back has none of the keys.
 Answer SlotRequests::opened() {
-  step_.changes.note_topology();
-  saves_.later = true;
-  step_.changed(Urgency::kNow);
+  step_->changes.note_topology();
+  files_->save_later();
+  step_->changed(Urgency::kNow);
   move_news_.tell_moves();
   return "OK";
 }
@@ -124,7 +134,7 @@ Answer SlotRequests::handle(const request::SetSlotStable& r) {
 void SlotRequests::finish_import(Slot slot) {
   moves_.importing.erase(slot.value);
   roles_.bump_epoch_without_consensus();
-  step_.notice(fmt::format("This node claims the imported slot {} with the highest epoch", slot.value));
+  step_->notice(fmt::format("This node claims the imported slot {} with the highest epoch", slot.value));
   heartbeats_.broadcast_pong();
 }
 
@@ -142,16 +152,17 @@ Answer SlotRequests::handle(const request::SetSlotNode& r) {
   // Nothing is left to migrate, whoever owns it now.
   if (!data_.non_empty.contains(r.slot)) moves_.migrating.erase(r.slot.value);
   slots_.assign(r.slot, n);
-  step_.changes.note_topology();
+  step_->changes.note_topology();
   if (was_mine && &n != self_ && !self_->owns_slots() && config_.allow_replica_migration) {
-    step_.log(LogLevel::kWarning, fmt::format("This shard's last slot is gone: becoming a replica of {}", n.id.view()));
+    step_->log(LogLevel::kWarning,
+               fmt::format("This shard's last slot is gone: becoming a replica of {}", n.id.view()));
     roles_.follow(n, "our last slot went to it");
   }
   if (&n == self_ && moves_.importing.contains(r.slot.value)) finish_import(r.slot);
   // What is another node's is on its disk, by the same rule as what we hear of on the bus.
   if (&n != self_) return opened();
   move_news_.tell_moves();
-  saves_.must_save();
+  files_->must_save();
   return "OK";
 }
 

@@ -1,15 +1,18 @@
 // The state as workers and CLUSTER commands see it, and as nodes.conf stores it.
 #include "node/cluster/dispatch/snapshot.h"
 
-#include <algorithm>
-#include <map>
-#include <memory>
-#include <string>
-#include <string_view>
-#include <utility>
-#include <vector>
-
+#include "node/cluster/messages/digests.h"
 #include "node/cluster/print.h"
+#include "node/cluster/queries/copy.h"
+#include "node/cluster/queries/roster_checks.h"
+#include "node/cluster/queries/shards.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/service_state.h"
+#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 
@@ -35,8 +38,8 @@ NodeView Snapshots::node_view(const Node& n) {
     v.primary = n.primary->view_index;
     v.primary_id = n.primary->id;
   }
-  if (n.ping_sent) v.ping_sent = step_.to_wall(*n.ping_sent);
-  if (n.pong_received) v.pong_received = step_.to_wall(*n.pong_received);
+  if (n.ping_sent) v.ping_sent = step_->to_wall(*n.ping_sent);
+  if (n.pong_received) v.pong_received = step_->to_wall(*n.pong_received);
   return v;
 }
 
@@ -69,12 +72,12 @@ std::shared_ptr<const SlotTable> Snapshots::slot_table() const {
     return slots_.owner(Slot(s)) != nullptr ? slots_.owner(Slot(s))->view_index : kNoNode;
   };
   std::shared_ptr<SlotTable> table;
-  if (service_.view == nullptr || step_.changes.has_membership()) {
+  if (step_->view == nullptr || step_->changes.has_membership()) {
     table = std::make_shared<SlotTable>();
     for (uint16_t s = 0; s < kSlotCount; ++s) table->owner[s] = index_of(s);
   } else {
-    table = std::make_shared<SlotTable>(*service_.view->slots);
-    step_.changes.slots().for_each([&](Slot s) { table->owner[s.value] = index_of(s.value); });
+    table = std::make_shared<SlotTable>(*step_->view->slots);
+    step_->changes.slots().for_each([&](Slot s) { table->owner[s.value] = index_of(s.value); });
     table->migrating.clear();
     table->importing.clear();
   }
@@ -110,7 +113,7 @@ void Snapshots::publish_view() {
   digests_.update();
   View v;
   const std::vector<Node*> order = view_order();
-  v.slots = step_.changes.has_topology() || service_.view == nullptr ? slot_table() : service_.view->slots;
+  v.slots = step_->changes.has_topology() || step_->view == nullptr ? slot_table() : step_->view->slots;
   v.nodes.reserve(order.size());
   for (const Node* n : order) v.nodes.push_back(node_view(*n));
   v.current_epoch = acceptor_.current_epoch();
@@ -138,9 +141,9 @@ void Snapshots::publish_view() {
   v.member_rule = members_.rule;
   v.members = roster_checks_.shown_members();
   v.writes_paused = self_->is_primary() && manual_.until.has_value();
-  v.forgotten = std::ranges::any_of(nodes_, [&](const Node* n) { return n->forgot_us_until > step_.now; });
-  v.stats = step_.stats;
-  v.version = service_.view == nullptr ? 1 : service_.view->version + 1;
+  v.forgotten = std::ranges::any_of(nodes_, [&](const Node* n) { return n->forgot_us_until > now(); });
+  v.stats = step_->stats;
+  v.version = step_->view == nullptr ? 1 : step_->view->version + 1;
   v.allow_reads_when_down = config_.allow_reads_when_down;
   v.allow_pubsubshard_when_down = config_.allow_pubsubshard_when_down;
   v.require_full_coverage = config_.require_full_coverage;
@@ -148,10 +151,10 @@ void Snapshots::publish_view() {
   v.preferred_endpoint = config_.preferred_endpoint;
   v.names_for_tls = config_.names_for_tls;
   v.addresses = config_.addresses;
-  v.made_at = step_.wall;
-  step_.changes.view_built();
-  service_.view = std::make_shared<const View>(std::move(v));
-  view_at_ = step_.now;
+  v.made_at = step_->wall;
+  step_->changes.view_built();
+  step_->view = std::make_shared<const View>(std::move(v));
+  view_at_ = now();
 }
 
 std::string Snapshots::nodes_conf_text() {
@@ -180,18 +183,18 @@ std::string Snapshots::nodes_conf_text() {
 
 void Snapshots::publish_if_due(bool tick) {
   const Instant paced = view_at_ + nodes_.pace();
-  const bool due = step_.changes.urgency() == Urgency::kNow ||
-                   (step_.changes.urgency() == Urgency::kSoon && step_.now >= paced) ||
-                   (step_.changes.urgency() == Urgency::kTick && tick && step_.now >= paced) ||
-                   (step_.changes.urgency() == Urgency::kRefresh && step_.now - view_at_ >= config_.view_refresh);
+  const bool due = step_->changes.urgency() == Urgency::kNow ||
+                   (step_->changes.urgency() == Urgency::kSoon && now() >= paced) ||
+                   (step_->changes.urgency() == Urgency::kTick && tick && now() >= paced) ||
+                   (step_->changes.urgency() == Urgency::kRefresh && now() - view_at_ >= config_.view_refresh);
   if (!due) {
-    if (step_.changes.urgency() == Urgency::kSoon) step_.wake_at(paced);
+    if (step_->changes.urgency() == Urgency::kSoon) step_->wake_at(paced);
     return;
   }
   publish_view();
-  step_.changes.view_published();
+  step_->changes.view_published();
   // First of all: a view that takes a role or a slot away is in force before anything that follows from it.
-  step_.promises.insert(step_.promises.begin(), PublishView{.view = service_.view});
+  step_->promises.insert(step_->promises.begin(), PublishView{.view = step_->view});
 }
 
 }  // namespace guccho::cluster

@@ -7,49 +7,14 @@
 #include <string_view>
 #include <vector>
 
-#include "node/cluster/config.h"
-#include "node/cluster/messages/digests.h"
-#include "node/cluster/persisted.h"
-#include "node/cluster/queries/copy.h"
-#include "node/cluster/queries/roster_checks.h"
-#include "node/cluster/queries/shards.h"
-#include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
+#include "node/cluster/context.h"
 #include "node/cluster/state/move_state.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/service_state.h"
-#include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/step_context.h"
-#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 
-struct SnapshotsUses {
-  const Config& config_;
-  StepContext& step_;
-  const Membership& nodes_;
-  Node* const self_;
-  const SlotOwners& slots_;
-  const OwnRecords& own_;
-  const VoterRegister& electorate_;
-  const LocalData& data_;
-  const MoveState& moves_;
-  const ManualFailover& manual_;
-  const MemberState& members_;
-  ServiceState& service_;
-  const Acceptor& acceptor_;
-  const Voters& voters_;
-  const Shards& shards_;
-  const RosterChecks& roster_checks_;
-  const Copies& copies_;
-  ClusterDigests& digests_;
-};
-
-class Snapshots : private SnapshotsUses {
+class Snapshots : Context {
  public:
-  explicit Snapshots(const SnapshotsUses& uses) : SnapshotsUses(uses) {}
+  using Context::Context;
 
   void publish_view();
   std::string nodes_conf_text();

@@ -1,9 +1,10 @@
 // The invariants that span several parts. They are checked at the end of each step, before any of its effects.
 #include "node/cluster/dispatch/step_check.h"
 
-#include <algorithm>
-
 #include "node/cluster/invariant.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
 
@@ -13,15 +14,14 @@ StepCheck::Commitments StepCheck::commitments() const {
 
 void StepCheck::check(const Commitments& before) const {
   const bool saves =
-      std::ranges::count(step_.fx.persist.files(), PersistFile::Kind::kNodesConf, &PersistFile::kind) != 0;
+      std::ranges::count(step_->fx.persist.files(), PersistFile::Kind::kNodesConf, &PersistFile::kind) != 0;
   const bool commits = acceptor_.last_vote() > before.last_vote || self_->config_epoch > before.config_epoch ||
                        (self_->is_primary() && !before.is_primary);
   require(!commits || saves, "a vote, an epoch and a promotion are saved in their own step");
-  require(!service_.view->cluster_ok || (data_.loaded && !data_.awaiting.active && !data_.restart.waits),
+  require(!step_->view->cluster_ok || (data_.loaded && !data_.awaiting.active && !data_.restart.waits),
           "a node without its data serves nothing");
-  require(!service_.view->cluster_ok || !service_.twin.is_duplicate,
-          "a second process with a node's ID serves nothing");
-  const MemberRule& rule = service_.view->member_rule;
+  require(!step_->view->cluster_ok || !service_.twin.is_duplicate, "a second process with a node's ID serves nothing");
+  const MemberRule& rule = step_->view->member_rule;
   require(!rule.active || rule.closed || members_.opened || !self_->owns_slots(),
           "a primary acknowledges nothing before a majority has its roster");
 }

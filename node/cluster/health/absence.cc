@@ -7,11 +7,16 @@
 // counted off.
 #include "node/cluster/health/absence.h"
 
-#include <algorithm>
-#include <utility>
-
 #include "node/cluster/messages/health_note.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/tally.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/failure_detector.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/service_state.h"
+#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 namespace {
@@ -27,8 +32,8 @@ constexpr Millis kLeastStandStill{200};
 
 void Presence::confirm() {
   service_.absence.active = false;
-  stalls_.note_serving(step_.now, config_.node_timeout);
-  step_.emit(PresenceConfirmed{.number = service_.absence.number});
+  stalls_.note_serving(now(), config_.node_timeout);
+  step_->emit(PresenceConfirmed{.number = service_.absence.number});
 }
 
 // Messages that waited in our sockets may have told of a newer epoch already, so the current one is no measure: a PONG
@@ -36,16 +41,16 @@ void Presence::confirm() {
 void Presence::on_event(const WasAbsent& e) {
   service_.absence = {.active = true,
                       .number = e.number,
-                      .since = step_.now,
+                      .since = now(),
                       .epoch = settled_epoch_,
                       .long_enough = e.duration > config_.node_timeout * 3 / 4};
-  step_.count("guccho_cluster_absences_total");
+  step_->count("guccho_cluster_absences_total");
   for (Node* n : nodes_) {
     if (n == self_ || n->in_handshake()) continue;
     n->asked_ping = n->pings_sent + 1;  // this one, or the first on the link's successor
     if (voters_.is_voter(*n)) heartbeats_.send_ping(*n);
   }
-  stalls_.note_absence(step_.now, e.duration, config_.node_timeout);
+  stalls_.note_absence(now(), e.duration, config_.node_timeout);
   if (!stalls_.is_excessive(config_.node_timeout)) return;
   for (Node* replica : self_->replicas)
     messenger_.send_note(*replica, {.kind = HealthNote::Kind::kStalls, .about = self_->id});
@@ -55,13 +60,13 @@ void Presence::on_event(const WasAbsent& e) {
 // suspected before count any more: with the reports of others that wait there, too, and are as old, it would make a
 // node FAIL that came back long ago. It counts again once the node is silent for T, or refuses a connection.
 void Presence::notice_stand_still() {
-  const Micros gap = step_.now - std::exchange(last_step_, step_.now).value_or(step_.now);
+  const Micros gap = now() - std::exchange(last_step_, now()).value_or(now());
   if (gap <= std::max(kLeastStandStill, config_.node_timeout / 2)) return;
-  service_.stand_still = {step_.now - gap, step_.now};
+  service_.stand_still = {now() - gap, now()};
   failures_.outdate_suspicions();
   for (Node* n : nodes_) {
-    if (n->heard != Instant{}) n->heard = std::min(step_.now, n->heard + gap);
-    if (n->ping_sent) n->ping_sent = n->pfail() ? step_.now : std::min(step_.now, *n->ping_sent + gap);
+    if (n->heard != Instant{}) n->heard = std::min(now(), n->heard + gap);
+    if (n->ping_sent) n->ping_sent = n->pfail() ? now() : std::min(now(), *n->ping_sent + gap);
     n->only_sends_since.reset();
     nodes_.touch(*n);
   }
@@ -85,14 +90,14 @@ void Presence::check_presence() {
   if (!voters_.meets_every_majority(present, steady)) return;
   const Instant until = service_.absence.since + std::clamp(config_.node_timeout, kMinWait, kMaxWait);
   // Who was silent for T may have been replaced, and the news of it is given the same time.
-  if ((newer_epoch || service_.absence.long_enough) && step_.now < until) return step_.wake_at(until);
+  if ((newer_epoch || service_.absence.long_enough) && now() < until) return step_->wake_at(until);
   confirm();
 }
 
 void Presence::note_tick() {
-  const bool in_time = !last_tick_ || step_.now - *last_tick_ <= config_.node_timeout / 2;
+  const bool in_time = !last_tick_ || now() - *last_tick_ <= config_.node_timeout / 2;
   if (in_time && !service_.absence.active) settled_epoch_ = acceptor_.current_epoch();
-  last_tick_ = step_.now;
+  last_tick_ = now();
 }
 
 }  // namespace guccho::cluster

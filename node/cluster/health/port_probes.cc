@@ -3,22 +3,25 @@
 // A probe only connects. The kernel answers that, so a primary that runs a long command keeps its role.
 #include "node/cluster/health/port_probes.h"
 
-#include <algorithm>
-#include <utility>
-
+#include "node/cluster/health/relief.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
+#include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
 
 LinkId PortProbes::connect_to_port(const Node& node) {
   const LinkId link = nodes_.reserve_link();
-  step_.act(OpenLink{.link = link, .ip = node.ip, .bus_port = node.port, .hostname = {}});
+  step_->act(OpenLink{.link = link, .ip = node.ip, .bus_port = node.port, .hostname = {}});
   return link;
 }
 
 void PortProbes::begin_probe(const Node& primary, const Node& replica) {
   if (primary.ip.empty() || std::ranges::count(probes_, replica.id, &PortProbe::replica) != 0) return;
-  PortProbe probe{.primary = primary.id, .replica = replica.id, .until = step_.now + timing_.probe_timeout()};
+  PortProbe probe{.primary = primary.id, .replica = replica.id, .until = now() + timing_.probe_timeout()};
   probe.to_primary = connect_to_port(primary);
   probe.replica_answers = &replica == self_ || &replica == &primary;
   if (!probe.replica_answers) probe.to_replica = connect_to_port(replica);
@@ -28,7 +31,7 @@ void PortProbes::begin_probe(const Node& primary, const Node& replica) {
 // A failover is of no use if the replica's port is closed too.
 void PortProbes::end_probe(const PortProbe& probe) {
   for (const LinkId link : {probe.to_primary, probe.to_replica}) {
-    if (link.value != 0) step_.act(CloseLink{.link = link});
+    if (link.value != 0) step_->act(CloseLink{.link = link});
   }
   Node* replica = nodes_.find(probe.replica);
   if (replica == nullptr) return;
@@ -43,8 +46,8 @@ void PortProbes::end_probe(const PortProbe& probe) {
 }
 
 void PortProbes::ask_judges(Node& primary) {
-  if (step_.now < counts_until_) return;
-  counts_until_ = step_.now + timing_.probe_timeout() + config_.node_timeout / 2;
+  if (now() < counts_until_) return;
+  counts_until_ = now() + timing_.probe_timeout() + config_.node_timeout / 2;
   reporters_.clear();
   for (Node* n : nodes_) {
     if (n == &primary || !voters_.is_judge(*n)) continue;
@@ -55,14 +58,14 @@ void PortProbes::ask_judges(Node& primary) {
 
 bool PortProbes::is_serving_on_bus(const Node& node) const {
   return &node != self_ && slot_primary(node) && is_reachable(node) && node.heard_serving &&
-         step_.now - *node.heard_serving < 2 * timing_.peer_timeout();
+         now() - *node.heard_serving < 2 * timing_.peer_timeout();
 }
 
 void PortProbes::on_event(const PortFailed& e) {
   Node* primary = nodes_.find(e.node);
   if (primary == nullptr || primary == self_ || !slot_primary(*primary) || !is_reachable(*primary)) return;
-  if (step_.now - primary->port_failed_at < config_.node_timeout) return;
-  primary->port_failed_at = step_.now;
+  if (now() - primary->port_failed_at < config_.node_timeout) return;
+  primary->port_failed_at = now();
   const HealthNote note{.kind = HealthNote::Kind::kPortFails, .about = primary->id};
   for (Node* replica : primary->replicas) replica == self_ ? on_port_fails(note) : messenger_.send_note(*replica, note);
 }
@@ -78,12 +81,12 @@ void PortProbes::on_probe_request(const Node& sender, const HealthNote& note) {
 }
 
 void PortProbes::on_port_open() {
-  if (members_.port_check_until) members_.port_check_until = step_.now;
+  if (members_.port_check_until) members_.port_check_until = now();
 }
 
 void PortProbes::on_port_closed(const Node& judge, const HealthNote& note) {
   const Node* primary = self_->primary;
-  if (primary == nullptr || primary->id != note.about || step_.now >= counts_until_ || !voters_.is_judge(judge)) return;
+  if (primary == nullptr || primary->id != note.about || now() >= counts_until_ || !voters_.is_judge(judge)) return;
   reporters_.insert(judge.id);
   if (reporters_.size() >= voters_.judges_needed()) reliefs_.offer(ReliefCause::kPortClosed);
 }
@@ -102,8 +105,8 @@ void PortProbes::note_probe_result(LinkId link, bool is_open) {
 
 void PortProbes::review() {
   for (const PortProbe& probe : std::exchange(probes_, {})) {
-    const bool is_over = probe.primary_answers || step_.now >= probe.until ||
-                         (probe.to_primary.value == 0 && probe.to_replica.value == 0);
+    const bool is_over =
+        probe.primary_answers || now() >= probe.until || (probe.to_primary.value == 0 && probe.to_replica.value == 0);
     is_over ? end_probe(probe) : probes_.push_back(probe);
   }
 }

@@ -4,16 +4,8 @@
 #include <set>
 #include <vector>
 
-#include "node/cluster/config.h"
-#include "node/cluster/health/relief.h"
+#include "node/cluster/context.h"
 #include "node/cluster/messages/health_note.h"
-#include "node/cluster/messages/messenger.h"
-#include "node/cluster/queries/bus_timing.h"
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/service_state.h"
-#include "node/cluster/state/step_context.h"
 
 namespace guccho::cluster {
 
@@ -29,21 +21,9 @@ struct PortProbe {
   bool replica_answers = false;
 };
 
-struct PortProbesUses {
-  const Config& config_;
-  StepContext& step_;
-  Membership& nodes_;
-  Node* const self_;
-  MemberState& members_;
-  const Voters& voters_;
-  const BusTiming& timing_;
-  Messenger& messenger_;
-  Reliefs& reliefs_;
-};
-
-class PortProbes : private PortProbesUses {
+class PortProbes : Context {
  public:
-  explicit PortProbes(const PortProbesUses& uses) : PortProbesUses(uses) {}
+  using Context::Context;
 
   void on_event(const PortFailed& e);
   void on_port_fails(const HealthNote& note);

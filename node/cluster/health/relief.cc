@@ -2,8 +2,13 @@
 // primary stops its writes first. See docs/internals/health.md.
 #include "node/cluster/health/relief.h"
 
-#include <optional>
-#include <utility>
+#include "node/cluster/decisions/failovers.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/queries/copy_age.h"
+#include "node/cluster/queries/roster_checks.h"
+#include "node/cluster/queries/siblings.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
 namespace {
@@ -32,15 +37,16 @@ Micros Reliefs::turn_of_replica() const {
 }
 
 bool Reliefs::is_fit_to_relieve(ReliefCause cause) const {
-  if (data_.fitness != Fitness() || !saves_.can_save() || config_.replica_no_failover || roster_checks_.is_non_member())
+  if (data_.fitness != Fitness() || !files_->can_save() || config_.replica_no_failover ||
+      roster_checks_.is_non_member())
     return false;
   switch (cause) {
     case ReliefCause::kFilesFail:
       return data_.replication.link_up;
     case ReliefCause::kStalls:
       // On an overloaded machine or disk the two nodes would pass the role back and forth.
-      return data_.replication.link_up && saves_.delay.get() == Millis(0) &&
-             step_.now >= service_.stand_still.until + kSteadyTime * config_.node_timeout;
+      return data_.replication.link_up && files_->disk_delay() == Millis(0) &&
+             now() >= service_.stand_still.until + kSteadyTime * config_.node_timeout;
     case ReliefCause::kPortClosed:
       return data_.loaded && !data_.replication.diverged && !data_.replication.full_sync &&
              copy_age_.data_too_old() == nullptr;
@@ -52,7 +58,7 @@ void Reliefs::offer(ReliefCause cause) {
   if (relief_ || self_->primary == nullptr) return;
   // A short failure of the files costs no failover.
   const Micros grace = cause == ReliefCause::kFilesFail ? config_.node_timeout : Millis(0);
-  relief_ = {.cause = cause, .primary = self_->primary->id, .due = step_.now + grace + turn_of_replica()};
+  relief_ = {.cause = cause, .primary = self_->primary->id, .due = now() + grace + turn_of_replica()};
 }
 
 void Reliefs::review() {
@@ -63,15 +69,15 @@ void Reliefs::review() {
   const ReliefCause cause = relief_->cause;
   const bool has_ended = cause == ReliefCause::kFilesFail && !primary->generation.files_fail;
   if (has_ended || relief_->primary != primary->id || !is_fit_to_relieve(cause)) return relief_.reset();
-  if (step_.now < relief_->due) return;
+  if (now() < relief_->due) return;
   const Relief due = *std::exchange(relief_, std::nullopt);
-  if (manual_.until || (last_relief_ && last_relief_->primary == due.primary && step_.now < last_relief_->due)) return;
-  last_relief_ = {.cause = cause, .primary = due.primary, .due = step_.now + kReliefPause};
-  if (cause == ReliefCause::kStalls) step_.mark(Mark::kStallsRelieved);
-  step_.log(LogLevel::kWarning, describe(cause));
+  if (manual_.until || (last_relief_ && last_relief_->primary == due.primary && now() < last_relief_->due)) return;
+  last_relief_ = {.cause = cause, .primary = due.primary, .due = now() + kReliefPause};
+  if (cause == ReliefCause::kStalls) step_->mark(Mark::kStallsRelieved);
+  step_->log(LogLevel::kWarning, describe(cause));
   // The replication link uses the closed port, so the primary's last writes may never arrive.
   if (failovers_.request_failover({}) && cause == ReliefCause::kPortClosed)
-    manual_.catches_up_until = step_.now + config_.node_timeout / 4;
+    manual_.catches_up_until = now() + config_.node_timeout / 4;
 }
 
 }  // namespace guccho::cluster

@@ -3,16 +3,7 @@
 
 #include <optional>
 
-#include "node/cluster/config.h"
-#include "node/cluster/decisions/failovers.h"
-#include "node/cluster/queries/copy_age.h"
-#include "node/cluster/queries/roster_checks.h"
-#include "node/cluster/queries/siblings.h"
-#include "node/cluster/state/local_data.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/save_requests.h"
-#include "node/cluster/state/service_state.h"
-#include "node/cluster/state/step_context.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
@@ -25,23 +16,9 @@ struct Relief {
   Instant due{};
 };
 
-struct ReliefsUses {
-  const Config& config_;
-  StepContext& step_;
-  const SaveRequests& saves_;
-  Node* const self_;
-  const LocalData& data_;
-  ManualFailover& manual_;
-  const ServiceState& service_;
-  const RosterChecks& roster_checks_;
-  const CopyAge& copy_age_;
-  const Siblings& siblings_;
-  Failovers& failovers_;
-};
-
-class Reliefs : private ReliefsUses {
+class Reliefs : Context {
  public:
-  explicit Reliefs(const ReliefsUses& uses) : ReliefsUses(uses) {}
+  using Context::Context;
 
   // This replica takes over when its turn comes, if it is fit.
   void offer(ReliefCause cause);

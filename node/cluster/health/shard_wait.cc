@@ -1,10 +1,12 @@
 // Names the reason why this node's shard does not answer, for INFO and for the operator's condition Ready.
 #include "node/cluster/health/shard_wait.h"
 
-#include <algorithm>
-#include <optional>
-#include <string_view>
-#include <utility>
+#include "node/cluster/persisted.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/candidacy.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
 namespace {
@@ -37,9 +39,9 @@ std::string_view ShardWaits::wait_of_replica() {
 void ShardWaits::review() {
   std::string_view reason = slot_primary(*self_) ? wait_of_primary() : wait_of_replica();
   if (service_.twin.is_duplicate) reason = "DuplicateNodeId";
-  since_ = reason.empty() ? std::nullopt : std::optional(since_.value_or(step_.now));
-  if (since_ && step_.now - *since_ < std::max(2 * config_.node_timeout, kLeastShownWait)) reason = {};
-  if (std::exchange(service_.shard_waits, reason) != reason) step_.changed(Urgency::kRefresh);
+  since_ = reason.empty() ? std::nullopt : std::optional(since_.value_or(now()));
+  if (since_ && now() - *since_ < std::max(2 * config_.node_timeout, kLeastShownWait)) reason = {};
+  if (std::exchange(service_.shard_waits, reason) != reason) step_->changed(Urgency::kRefresh);
 }
 
 }  // namespace guccho::cluster

@@ -3,7 +3,12 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/service_state.h"
+#include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
 namespace {
@@ -22,7 +27,7 @@ DownReason Availability::judge() {
   // due whatever else was wrong meanwhile.
   const bool minority = !voters_.census().meets_every_majority;
   // While nobody owned slots there was nothing to be replaced in: a cluster that is just formed serves at once.
-  if (minority && voters_.census().has_voters) service_.minority_since = step_.now;
+  if (minority && voters_.census().has_voters) service_.minority_since = now();
   if (!data_.loaded) return DownReason::kLoading;
   if (service_.twin.is_duplicate) return DownReason::kDuplicate;
   if (data_.awaiting.active) return DownReason::kAwaitingTakeover;
@@ -36,36 +41,36 @@ DownReason Availability::judge() {
 bool Availability::must_wait() {
   if (!self_->is_primary() || service_.state_ok) return false;
   if (nodes_.size() == 1) service_.started_as_primary = false;  // there are no others
-  if (const Instant until = *step_.started + kWritableDelay; service_.started_as_primary && step_.now < until) {
-    step_.wake_at(until);
+  if (const Instant until = *step_->started + kWritableDelay; service_.started_as_primary && now() < until) {
+    step_->wake_at(until);
     return true;
   }
   if (!service_.minority_since) return false;
   const Instant until = *service_.minority_since + std::clamp(config_.node_timeout, kMinRejoin, kMaxRejoin);
-  if (step_.now < until) {
-    step_.wake_at(until);
+  if (now() < until) {
+    step_->wake_at(until);
     return true;
   }
   return false;
 }
 
 void Availability::update() {
-  if (step_.changes.urgency() == Urgency::kNow || !voters_.census().counted_at ||
-      step_.now - *voters_.census().counted_at >= nodes_.pace())
+  if (step_->changes.urgency() == Urgency::kNow || !voters_.census().counted_at ||
+      now() - *voters_.census().counted_at >= nodes_.pace())
     voters_.count_cluster();
   DownReason reason = judge();
   if (reason == DownReason::kNone && must_wait()) reason = DownReason::kRejoining;
   if (reason != service_.down_reason) {
     service_.down_reason = reason;
-    step_.changed(Urgency::kNow);
+    step_->changed(Urgency::kNow);
   }
   const bool ok = reason == DownReason::kNone;
   if (ok && slot_primary(*self_) && !service_.absence.active && !timing_.has_just_resumed())
-    service_.served_until = step_.now;
+    service_.served_until = now();
   if (ok == service_.state_ok) return;
   service_.state_ok = ok;
-  step_.changed(Urgency::kNow);
-  step_.notice(fmt::format("Cluster state changed: {}", ok ? "ok" : "fail"));
+  step_->changed(Urgency::kNow);
+  step_->notice(fmt::format("Cluster state changed: {}", ok ? "ok" : "fail"));
 }
 
 }  // namespace guccho::cluster

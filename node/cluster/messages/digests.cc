@@ -1,10 +1,11 @@
 // A digest of the cluster is a sum over its nodes, so their order does not matter.
 #include "node/cluster/messages/digests.h"
 
-#include <string_view>
-#include <utility>
-
 #include "node/cluster/quorum/voter_list.h"
+#include "node/cluster/state/bus_state.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 namespace {
@@ -62,7 +63,7 @@ void ClusterDigests::update() {
   bus_.digests = digests;
   const bool was_on = std::exchange(bus_.is_flat, !has_older && nodes_.size() > config_.most_meshed_nodes);
   // Voters and shards may have changed.
-  if (was_on && (!bus_.is_flat || step_.changes.urgency() > Urgency::kRefresh)) nodes_.touch_all();
+  if (was_on && (!bus_.is_flat || step_->changes.urgency() > Urgency::kRefresh)) nodes_.touch_all();
 }
 
 void ClusterDigests::note_announced() {

@@ -1,10 +1,10 @@
 // Which nodes a heartbeat tells of.
 #include "node/cluster/messages/gossip_choice.h"
 
-#include <algorithm>
-#include <optional>
-#include <vector>
-
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/bus_state.h"
+#include "node/cluster/state/failure_detector.h"
+#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
 
 namespace guccho::cluster {
@@ -20,7 +20,7 @@ constexpr size_t kMostQuestions = 16;
 
 uint32_t GossipChoice::to_seconds(const std::optional<Instant>& t) const {
   if (!t) return 0;
-  return static_cast<uint32_t>(step_.to_wall(*t).time_since_epoch().count() / 1000);
+  return static_cast<uint32_t>(step_->to_wall(*t).time_since_epoch().count() / 1000);
 }
 
 bus::Gossip GossipChoice::gossip_about(const Node& n) const {
@@ -54,7 +54,7 @@ void GossipChoice::add_random_nodes(const Node* to, std::vector<bus::Gossip>& go
   const size_t others = known > 2 ? known - 2 : 0;
   const size_t wanted = std::min(others, std::max(kMinGossip, known / kGossipShare));
   for (size_t tries = 0; tries < wanted * 3 && gossip.size() < wanted; ++tries) {
-    Node* n = nodes_[step_.rng.below(known)];
+    Node* n = nodes_[step_->rng.below(known)];
     if (n != to && !n->pfail() && worth_gossip(*n)) add_entry(*n, gossip);
   }
 }
@@ -102,7 +102,7 @@ void GossipChoice::add_answers(const bus::PingBody& ping, std::vector<bus::Gossi
 void GossipChoice::add_questions(std::vector<bus::Gossip>& gossip) {
   if (!bus_.is_flat) return;
   const size_t most = gossip.size() + kMostQuestions;
-  const size_t first = step_.rng.below(nodes_.size());
+  const size_t first = step_->rng.below(nodes_.size());
   for (size_t i = 0; i < nodes_.size() && gossip.size() < most; ++i) {
     Node& n = *nodes_[(first + i) % nodes_.size()];
     if (n.failed()) add_entry(n, gossip);

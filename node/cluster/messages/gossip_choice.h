@@ -4,27 +4,13 @@
 #include <optional>
 #include <vector>
 
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/bus_state.h"
-#include "node/cluster/state/failure_detector.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/step_context.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct GossipChoiceUses {
-  StepContext& step_;
-  const Membership& nodes_;
-  Node* const self_;
-  const FailureDetector& failures_;
-  const BusState& bus_;
-  const Voters& voters_;
-};
-
-class GossipChoice : private GossipChoiceUses {
+class GossipChoice : Context {
  public:
-  explicit GossipChoice(const GossipChoiceUses& uses) : GossipChoiceUses(uses) {}
+  using Context::Context;
 
   std::vector<bus::Gossip> choose(const Node* to);
   // Adds entries by which the receiver of a MEET can tell that the sender is of its own cluster.

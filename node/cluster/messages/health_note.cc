@@ -4,8 +4,6 @@
 #include <fmt/core.h>
 
 #include <charconv>
-#include <string_view>
-#include <utility>
 
 namespace guccho::cluster {
 namespace {

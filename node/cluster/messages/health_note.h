@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 
-#include "node/base/time.h"
 #include "node/bus/message.h"
 
 namespace guccho::cluster {

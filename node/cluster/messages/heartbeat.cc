@@ -1,11 +1,16 @@
 // Heartbeats on their way out: what a message says about us, and when one is sent.
 #include "node/cluster/messages/heartbeat.h"
 
-#include <algorithm>
-#include <utility>
-#include <vector>
-
+#include "node/cluster/messages/digests.h"
+#include "node/cluster/messages/gossip_choice.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/queries/copy.h"
+#include "node/cluster/state/bus_state.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
+#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 namespace {
@@ -36,8 +41,8 @@ bus::Extensions Heartbeats::extensions_for(const Node* to) {
   if (to->takes_shard_id || to->is_guccho() || to->version.is_valkey()) {
     if (!data_.shard_made_up) x.shard_id = self_->shard_id;
     for (const auto& [id, until] : nodes_.bans()) {
-      if (until <= step_.now || id == to->id) continue;
-      const auto left = std::chrono::ceil<std::chrono::seconds>(until - step_.now);
+      if (until <= now() || id == to->id) continue;
+      const auto left = std::chrono::ceil<std::chrono::seconds>(until - now());
       x.forgotten.push_back({.id = id, .ttl_s = static_cast<uint64_t>(left.count())});
     }
   }
@@ -64,9 +69,9 @@ void Heartbeats::send_heartbeat(LinkId link, MessageType type, Node* to, bus::Pi
   if (to == nullptr || link != to->link || type == MessageType::kPong) return;
   ++to->pings_sent;
   if (type != MessageType::kPing) return;
-  to->last_ping = step_.now;
+  to->last_ping = now();
   if (to->ping_sent) return;
-  to->ping_sent = step_.now;
+  to->ping_sent = now();
   nodes_.touch(*to);
 }
 
@@ -92,7 +97,7 @@ void Heartbeats::send_farewell(Node& node) {
   bus::Extensions x = extensions_for(&node);
   x.forgotten = {{.id = node.id, .ttl_s = static_cast<uint64_t>(kForgetBan.count())}};
   send_heartbeat(node.link, MessageType::kPong, &node, {.gossip = {}, .extensions = std::move(x)});
-  step_.emit(CloseLink{.link = node.link});
+  step_->emit(CloseLink{.link = node.link});
   nodes_.detach_link(node);
 }
 
@@ -112,9 +117,9 @@ void Heartbeats::broadcast_pong() {
 // answers us as a stranger, for ever. Until it shows that it knows us, it is asked again to meet us.
 void Heartbeats::repeat_meet(Node& n) {
   if (!n.met_at || n.pinged_us || !n.link_open || n.ping_sent) return;
-  if (n.forgot_us_until > step_.now) return;  // a MEET would undo its FORGET
-  if (step_.now - std::max(*n.met_at, n.met_again) < timing_.handshake_timeout()) return;
-  n.met_again = step_.now;
+  if (n.forgot_us_until > now()) return;  // a MEET would undo its FORGET
+  if (now() - std::max(*n.met_at, n.met_again) < timing_.handshake_timeout()) return;
+  n.met_again = now();
   send_heartbeat(n.link, MessageType::kMeet, &n);
 }
 
@@ -122,17 +127,17 @@ void Heartbeats::ping_if_due(Node& n) {
   if (n.in_handshake() || !n.link_open) return;
   const Millis half = timing_.peer_timeout() / 2;
   // An unanswered PING is repeated: its answer may have been lost with an earlier connection.
-  const bool is_stale = !n.pong_received || step_.now > timing_.ping_due_after(n, *n.pong_received);
-  const bool due = n.ping_sent ? step_.now - n.last_ping > half : n.is_watched && is_stale;
+  const bool is_stale = !n.pong_received || now() > timing_.ping_due_after(n, *n.pong_received);
+  const bool due = n.ping_sent ? now() - n.last_ping > half : n.is_watched && is_stale;
   if (due) send_ping(n);
 }
 
 void Heartbeats::ping_at_random() {
-  if (last_random_ping_ && step_.now - *last_random_ping_ < kRandomPingPeriod) return;
-  last_random_ping_ = step_.now;
+  if (last_random_ping_ && now() - *last_random_ping_ < kRandomPingPeriod) return;
+  last_random_ping_ = now();
   Node* oldest = nullptr;
   for (int i = 0; i < kRandomPeers; ++i) {
-    Node* n = nodes_[step_.rng.below(nodes_.size())];
+    Node* n = nodes_[step_->rng.below(nodes_.size())];
     if (n == self_ || n->in_handshake() || !n->link_open || n->ping_sent) continue;
     if (oldest == nullptr || n->pong_received < oldest->pong_received) oldest = n;
   }
@@ -149,8 +154,8 @@ void Heartbeats::push_news(Node& n) {
 
 void Heartbeats::send_news() {
   if (news_for_.empty()) return;
-  if (step_.now < next_news_) return step_.wake_at(next_news_);
-  next_news_ = step_.now + kNewsPause;
+  if (now() < next_news_) return step_->wake_at(next_news_);
+  next_news_ = now() + kNewsPause;
   for (const NodeId& id : std::exchange(news_for_, {})) {
     if (Node* n = nodes_.find(id)) send_ping(*n);
   }

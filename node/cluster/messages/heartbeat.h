@@ -4,39 +4,13 @@
 #include <optional>
 #include <set>
 
-#include "node/cluster/config.h"
-#include "node/cluster/messages/digests.h"
-#include "node/cluster/messages/gossip_choice.h"
-#include "node/cluster/messages/messenger.h"
-#include "node/cluster/queries/bus_timing.h"
-#include "node/cluster/queries/copy.h"
-#include "node/cluster/state/bus_state.h"
-#include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/step_context.h"
-#include "node/cluster/state/voter_register.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct HeartbeatsUses {
-  const Config& config_;
-  StepContext& step_;
-  Membership& nodes_;
-  Node* const self_;
-  const VoterRegister& electorate_;
-  const BusState& bus_;
-  const LocalData& data_;
-  const BusTiming& timing_;
-  const Copies& copies_;
-  ClusterDigests& digests_;
-  Messenger& messenger_;
-  GossipChoice& gossip_choice_;
-};
-
-class Heartbeats : private HeartbeatsUses {
+class Heartbeats : Context {
  public:
-  explicit Heartbeats(const HeartbeatsUses& uses) : HeartbeatsUses(uses) {}
+  using Context::Context;
 
   void send_heartbeat(LinkId link, bus::MessageType type, Node* to);
   // Answers a PING or MEET.

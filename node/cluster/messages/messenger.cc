@@ -1,11 +1,15 @@
 // A message leaves after the files of its step are on disk, and only over an open link.
 #include "node/cluster/messages/messenger.h"
 
-#include <algorithm>
-#include <memory>
-#include <utility>
-
+#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/voter_list.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/candidacy.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/service_state.h"
+#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 namespace {
@@ -33,7 +37,7 @@ bus::Header Messenger::make_header(MessageType type, const Node* to) {
   if (self_->is_replica() && self_->primary != nullptr) h.primary = self_->primary->id;
   h.own->in_handshake = to != nullptr && to->in_handshake();
   h.own->has_data = slots_.assigned() != 0 || !data_.non_empty.empty();
-  h.own->incarnation = step_.incarnation;
+  h.own->incarnation = step_->incarnation;
   h.own->knows_all_owners = slots_.assigned() == kSlotCount;
   h.own->disputes_slots = to != nullptr && to->in_handshake() && to->disputed;
   h.own->has_databases = data_.other_databases;
@@ -60,8 +64,8 @@ bus::Header Messenger::make_header(MessageType type, const Node* to) {
 
 void Messenger::send_message(LinkId link, bus::Message message) {
   const auto type = static_cast<size_t>(message.header.type);
-  if (type < step_.stats.sent.size()) ++step_.stats.sent[type];
-  step_.emit(SendMessage{.link = link, .message = std::make_shared<const bus::Message>(std::move(message))});
+  if (type < step_->stats.sent.size()) ++step_->stats.sent[type];
+  step_->emit(SendMessage{.link = link, .message = std::make_shared<const bus::Message>(std::move(message))});
 }
 
 void Messenger::send_to(Node& node, bus::Message message) {

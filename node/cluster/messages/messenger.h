@@ -1,39 +1,14 @@
 // Sends all messages but heartbeats, and makes the header of each message.
 #pragma once
 
-#include "node/cluster/config.h"
+#include "node/cluster/context.h"
 #include "node/cluster/messages/health_note.h"
-#include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/candidacy.h"
-#include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/service_state.h"
-#include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/step_context.h"
-#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 
-struct MessengerUses {
-  const Config& config_;
-  StepContext& step_;
-  const Membership& nodes_;
-  Node* const self_;
-  const SlotOwners& slots_;
-  const VoterRegister& electorate_;
-  const LocalData& data_;
-  const Candidacy& election_;
-  const ManualFailover& manual_;
-  const ServiceState& service_;
-  const Acceptor& acceptor_;
-  const Voters& voters_;
-};
-
-class Messenger : private MessengerUses {
+class Messenger : Context {
  public:
-  explicit Messenger(const MessengerUses& uses) : MessengerUses(uses) {}
+  using Context::Context;
 
   bus::Header make_header(bus::MessageType type, const Node* to);
   void send_message(LinkId link, bus::Message message);

@@ -9,9 +9,13 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <string_view>
-#include <utility>
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/queries/shards.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/service_state.h"
+#include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
 
@@ -47,11 +51,11 @@ std::string_view Admission::admission_refusal(const bus::Header& h, bool after_i
 }
 
 void Admission::review_loneness() {
-  if (service_.view->lone != shards_.is_lone()) step_.changed(Urgency::kNow);
+  if (step_->view->lone != shards_.is_lone()) step_->changed(Urgency::kNow);
   if (!config_.may_be_lone || service_.was_member || !shards_.knows_members()) return;
   service_.was_member = true;
-  step_.changed(Urgency::kNow);
-  step_.log(
+  step_->changed(Urgency::kNow);
+  step_->log(
       LogLevel::kWarning,
       "This node is a member of a cluster: set 'cluster-enabled yes' (CONFIG REWRITE does). Without it the node starts "
       "as an empty server of its own if it ever loses its files.");
@@ -60,8 +64,8 @@ void Admission::review_loneness() {
 void Admission::on_strangers_ping(const bus::Header& h) {
   if (!shards_.is_lone() || (h.own && h.own->in_handshake) || h.sender == last_refused_) return;
   acceptor_.observe_epoch(CurrentEpoch(1));
-  saves_.must_save();
-  step_.log(
+  files_->must_save();
+  step_->log(
       LogLevel::kWarning,
       fmt::format("CalledByCluster: node {} lists this address as a member's, so this node stops serving alone. Send "
                   "CLUSTER MEET to join, or CLUSTER ADDSLOTSRANGE 0 16383 to serve alone all the same.",
@@ -71,8 +75,8 @@ void Admission::on_strangers_ping(const bus::Header& h) {
 void Admission::before_handshake() {
   if (!has_keys_alone() || !data_.loaded || slots_.assigned() != 0) return;
   for (Slot slot; slot.value < kSlotCount; ++slot.value) slots_.assign(slot, *self_);
-  saves_.must_save();
-  step_.notice("This node holds keys, and takes all slots before it meets another one.");
+  files_->must_save();
+  step_->notice("This node holds keys, and takes all slots before it meets another one.");
 }
 
 bool Admission::may_refuse() const {
@@ -101,7 +105,7 @@ bool Admission::is_from_rival_cluster(const bus::Message& m) {
 }
 
 void Admission::report_rival_cluster(std::string_view node) {
-  step_.log(
+  step_->log(
       LogLevel::kWarning,
       fmt::format("Handshake with node {} refused. AnotherCluster: both nodes know an owner of the same slots, and no "
                   "node in common. To merge two clusters, import the keys of one, and reset its nodes.",
@@ -112,7 +116,7 @@ bool Admission::admits(const bus::Header& h, bool after_its_meet) {
   if (nodes_.find(h.sender) != nullptr) return true;
   const std::string_view why = admission_refusal(h, after_its_meet);
   if (!why.empty() && std::exchange(last_refused_, h.sender) != h.sender) {
-    step_.log(LogLevel::kWarning, fmt::format("Handshake with node {} refused. {}.", h.sender.view(), why));
+    step_->log(LogLevel::kWarning, fmt::format("Handshake with node {} refused. {}.", h.sender.view(), why));
   }
   return why.empty();
 }

@@ -3,35 +3,13 @@
 
 #include <string_view>
 
-#include "node/cluster/config.h"
-#include "node/cluster/queries/shards.h"
-#include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/save_requests.h"
-#include "node/cluster/state/service_state.h"
-#include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/step_context.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct AdmissionUses {
-  const Config& config_;
-  StepContext& step_;
-  SaveRequests& saves_;
-  const Membership& nodes_;
-  Node* const self_;
-  SlotOwners& slots_;
-  const LocalData& data_;
-  ServiceState& service_;
-  Acceptor& acceptor_;
-  const Shards& shards_;
-};
-
-class Admission : private AdmissionUses {
+class Admission : Context {
  public:
-  explicit Admission(const AdmissionUses& uses) : AdmissionUses(uses) {}
+  using Context::Context;
 
   // After each event.
   void review_loneness();

@@ -4,10 +4,13 @@
 // judges ask at once, so their timeouts end together.
 #include "node/cluster/peers/answers.h"
 
-#include <algorithm>
-#include <optional>
-#include <utility>
-
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/peers/failure.h"
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/bus_state.h"
+#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
 
 namespace guccho::cluster {
@@ -24,7 +27,7 @@ constexpr int kLateRoundTrips = 4;
 void Answers::ask_now(Node& node, Micros delay) {
   if (&node == self_ || node.in_handshake() || !node.link_open) return;
   if (!node.ping_sent) heartbeats_.send_ping(node);
-  const Instant since = step_.now - std::min<Micros>(delay, config_.node_timeout / kBelievedShare);
+  const Instant since = now() - std::min<Micros>(delay, config_.node_timeout / kBelievedShare);
   node.ping_sent = std::min(node.ping_sent.value_or(since), since);
   node.is_known_late = true;
   nodes_.touch(node);
@@ -40,9 +43,9 @@ std::optional<Instant> Answers::answer_late_at(const Node& n) const {
 
 void Answers::spread_late_answer(Node& n) {
   const std::optional<Instant> late_at = answer_late_at(n);
-  if (!late_at || step_.now < *late_at) return;
+  if (!late_at || now() < *late_at) return;
   n.is_known_late = true;
-  const auto delay = std::chrono::floor<Millis>(step_.now - std::max(*n.ping_sent, n.heard));
+  const auto delay = std::chrono::floor<Millis>(now() - std::max(*n.ping_sent, n.heard));
   const bool is_of_shard = are_of_one_shard(*self_, n);
   const bool tells = slot_primary(n) && (!bus_.is_flat || voters_.is_judge(*self_) || is_of_shard);
   // This primary may be the node that is cut off. It must notice that as soon as the voters do.
@@ -59,32 +62,32 @@ void Answers::on_late_answer(const HealthNote& note) {
 }
 
 void Answers::on_ping_of_member(Node& sender, LinkId link) {
-  if (std::exchange(sender.lacks_our_answer, false)) step_.changed(Urgency::kTick);
+  if (std::exchange(sender.lacks_our_answer, false)) step_->changed(Urgency::kTick);
   check_only_sends(sender, link);
 }
 
 // Gossip can postpone a node's PINGs for seconds, while its other messages keep it from being silent.
 void Answers::on_inbound_message(Node& sender, LinkId link) {
-  if (sender.ping_sent && step_.now - std::max(*sender.ping_sent, sender.pinged_at) > timing_.peer_timeout() / 4)
+  if (sender.ping_sent && now() - std::max(*sender.ping_sent, sender.pinged_at) > timing_.peer_timeout() / 4)
     check_only_sends(sender, link);
 }
 
 // The sender is warned one timeout before it is suspected, so that it stops serving before it can be replaced.
 void Answers::check_only_sends(Node& sender, LinkId link) {
   const Millis timeout = timing_.peer_timeout();
-  const bool has_paused = step_.now - std::exchange(sender.pinged_at, step_.now) > timeout;
+  const bool has_paused = now() - std::exchange(sender.pinged_at, now()) > timeout;
   if (!sender.ping_sent || !sender.is_guccho()) return;
-  if (!sender.only_sends_since || has_paused) sender.only_sends_since = step_.now;
-  const Micros unanswered = step_.now - *sender.only_sends_since;
+  if (!sender.only_sends_since || has_paused) sender.only_sends_since = now();
+  const Micros unanswered = now() - *sender.only_sends_since;
   if (unanswered > timeout)
     messenger_.send_note(link, sender, {.kind = HealthNote::Kind::kNoAnswer, .about = sender.id});
   if (unanswered <= 2 * timeout) return;
-  step_.mark(Mark::kOnlySends);
+  step_->mark(Mark::kOnlySends);
   suspicions_.suspect(sender, "it sends, but does not answer");
 }
 
 void Answers::on_no_answer(Node& sender) {
-  if (!std::exchange(sender.lacks_our_answer, true)) step_.changed(Urgency::kNow);
+  if (!std::exchange(sender.lacks_our_answer, true)) step_->changed(Urgency::kNow);
 }
 
 }  // namespace guccho::cluster

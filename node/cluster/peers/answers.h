@@ -3,36 +3,14 @@
 
 #include <optional>
 
-#include "node/cluster/config.h"
+#include "node/cluster/context.h"
 #include "node/cluster/messages/health_note.h"
-#include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
-#include "node/cluster/peers/failure.h"
-#include "node/cluster/queries/bus_timing.h"
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/bus_state.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/step_context.h"
 
 namespace guccho::cluster {
 
-struct AnswersUses {
-  const Config& config_;
-  StepContext& step_;
-  Membership& nodes_;
-  Node* const self_;
-  const BusState& bus_;
-  const Voters& voters_;
-  const BusTiming& timing_;
-  Messenger& messenger_;
-  Heartbeats& heartbeats_;
-  Suspicions& suspicions_;
-};
-
-class Answers : private AnswersUses {
+class Answers : Context {
  public:
-  explicit Answers(const AnswersUses& uses) : AnswersUses(uses) {}
+  using Context::Context;
 
   // Returns nullopt if no answer is awaited, or if the judges know of its delay.
   std::optional<Instant> answer_late_at(const Node& n) const;

@@ -3,9 +3,14 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <string>
-
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/bus_state.h"
+#include "node/cluster/state/failure_detector.h"
+#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
 
 namespace guccho::cluster {
@@ -43,9 +48,9 @@ void Suspicions::push_suspicion(Node& suspect) {
 void Suspicions::suspect(Node& node, const std::string& why) {
   if (node.pfail_now() || node.failed()) return;
   failures_.set_suspected(node, true);
-  step_.changed(Urgency::kTick);
-  step_.log(LogLevel::kDebug, fmt::format("*** NODE {} possibly failing: {}", node.id.view(), why));
-  step_.count("guccho_cluster_suspicions_total");
+  step_->changed(Urgency::kTick);
+  step_->log(LogLevel::kDebug, fmt::format("*** NODE {} possibly failing: {}", node.id.view(), why));
+  step_->count("guccho_cluster_suspicions_total");
   push_suspicion(node);
   mark_failed_if_agreed(node);
 }
@@ -59,23 +64,23 @@ void Suspicions::on_evidence_of_death(Node& node, const char* evidence) {
 
 void Suspicions::detect_failure(Node& n) {
   if (n.in_handshake() || !n.ping_sent) return;
-  const Micros silence = step_.now - std::max(*n.ping_sent, n.heard);
+  const Micros silence = now() - std::max(*n.ping_sent, n.heard);
   if (silence > timing_.peer_timeout()) return suspect(n, "no answer within the node timeout");
   if (silence <= timing_.silence_timeout(n) || n.pfail() || n.failed()) return;
   // This primary must stop serving in time. But overloaded voters must not depose each other.
   failures_.suspect_privately(n);
-  step_.changed(Urgency::kTick);
+  step_->changed(Urgency::kTick);
 }
 
 void Suspicions::add_failure_report(Node& about, const NodeId& reporter) {
   if (!failures_.add_report(about, reporter)) return;
-  step_.log(LogLevel::kVerbose,
-            fmt::format("Node {} regards node {} as not reachable.", reporter.view(), about.id.view()));
+  step_->log(LogLevel::kVerbose,
+             fmt::format("Node {} regards node {} as not reachable.", reporter.view(), about.id.view()));
 }
 
 void Suspicions::remove_failure_report(Node& about, const NodeId& reporter) {
   if (failures_.remove_report(about, reporter)) {
-    step_.log(LogLevel::kVerbose, fmt::format("Node {} reaches node {} again.", reporter.view(), about.id.view()));
+    step_->log(LogLevel::kVerbose, fmt::format("Node {} reaches node {} again.", reporter.view(), about.id.view()));
   }
 }
 
@@ -92,9 +97,9 @@ void Suspicions::mark_failed_if_agreed(Node& node) {
   const size_t agreeing = count_failure_reports(node) + (voters_.is_judge(*self_) ? 1 : 0);
   if (agreeing < voters_.judges_needed()) return;
   failures_.mark_failed(node);
-  saves_.later = true;
-  step_.changed(Urgency::kNow);
-  step_.notice(fmt::format("Marking node {} as failed: a majority agrees.", node.id.view()));
+  files_->save_later();
+  step_->changed(Urgency::kNow);
+  step_->notice(fmt::format("Marking node {} as failed: a majority agrees.", node.id.view()));
   // Told to everybody, also by a replica: whoever reaches this node must agree from now on.
   if (spreads_failure(node)) messenger_.broadcast(bus::MessageType::kFail, bus::FailBody{.failed = node.id});
 }
@@ -102,33 +107,33 @@ void Suspicions::mark_failed_if_agreed(Node& node) {
 void Suspicions::on_fail_message(Node& sender, const NodeId& about) {
   Node* n = nodes_.find(about);
   if (n == nullptr || n == self_ || n->failed()) return;
-  step_.notice(fmt::format("Node {} announces that node {} has failed", sender.id.view(), about.view()));
+  step_->notice(fmt::format("Node {} announces that node {} has failed", sender.id.view(), about.view()));
   failures_.mark_failed(*n);
-  saves_.later = true;
-  step_.changed(Urgency::kNow);
+  files_->save_later();
+  step_->changed(Urgency::kNow);
 }
 
 void Suspicions::on_reachable(Node& node) {
   if (node.pfail()) {
     failures_.set_suspected(node, false);
-    step_.changed(Urgency::kTick);
+    step_->changed(Urgency::kTick);
     return;
   }
   if (!node.failed()) return;
   if (node.is_replica() || !node.owns_slots()) {
-    step_.notice(fmt::format("Node {} is no longer failed: this {} answers again.", node.id.view(),
-                             node.is_replica() ? "replica" : "primary without slots"));
+    step_->notice(fmt::format("Node {} is no longer failed: this {} answers again.", node.id.view(),
+                              node.is_replica() ? "replica" : "primary without slots"));
   } else if (!failures_.failed_as_owner(node)) {
-    step_.notice(fmt::format("Node {} is no longer failed: it has got its slots since.", node.id.view()));
+    step_->notice(fmt::format("Node {} is no longer failed: it has got its slots since.", node.id.view()));
   } else if (failures_.failed_for(node) > config_.node_timeout * kFailUndo) {
-    step_.notice(
+    step_->notice(
         fmt::format("Node {} is no longer failed: it answers again, and no replica took its slots.", node.id.view()));
   } else {
     return;
   }
   failures_.clear_failed(node);
-  saves_.later = true;
-  step_.changed(Urgency::kNow);
+  files_->save_later();
+  step_->changed(Urgency::kNow);
 }
 
 }  // namespace guccho::cluster

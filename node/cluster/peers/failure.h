@@ -3,37 +3,13 @@
 
 #include <string>
 
-#include "node/cluster/config.h"
-#include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
-#include "node/cluster/queries/bus_timing.h"
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/bus_state.h"
-#include "node/cluster/state/failure_detector.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/save_requests.h"
-#include "node/cluster/state/step_context.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct SuspicionsUses {
-  const Config& config_;
-  StepContext& step_;
-  SaveRequests& saves_;
-  const Membership& nodes_;
-  Node* const self_;
-  FailureDetector& failures_;
-  const BusState& bus_;
-  const Voters& voters_;
-  const BusTiming& timing_;
-  Messenger& messenger_;
-  Heartbeats& heartbeats_;
-};
-
-class Suspicions : private SuspicionsUses {
+class Suspicions : Context {
  public:
-  explicit Suspicions(const SuspicionsUses& uses) : SuspicionsUses(uses) {}
+  using Context::Context;
 
   void suspect(Node& node, const std::string& why);
   void on_evidence_of_death(Node& node, const char* evidence);

@@ -2,13 +2,21 @@
 // own facts change, and digests show whether it has missed such news. See docs/internals/flat-bus.md.
 #include "node/cluster/peers/flat_bus.h"
 
-#include <algorithm>
-#include <optional>
-#include <utility>
-
+#include "node/cluster/messages/digests.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/voter_choice.h"
 #include "node/cluster/quorum/voter_list.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/bus_state.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/move_state.h"
 #include "node/cluster/state/node_facts.h"
+#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 namespace {
@@ -23,21 +31,21 @@ bool FlatBus::has_unusual_work() {
   const MoveState& m = moves_;
   const bool moves_slots = !m.migrating.empty() || !m.importing.empty() || !m.leaving.slots.empty() ||
                            !m.receiving.slots.empty() || !own_.arrival.from.is_null() || !acceptor_.claims().empty();
-  const bool is_joining = lists_.rival.heard && step_.now - *lists_.rival.heard < kRivalForgotten;
+  const bool is_joining = lists_.rival.heard && now() - *lists_.rival.heard < kRivalForgotten;
   const bool lacks_voters = slots_.assigned() == kSlotCount && voters_.no_automatic_failover();
   const bool doubts_voters = electorate_.unsure() || lacks_voters || is_joining || !acceptor_.votes().empty();
   // After each move, some nodes hear the old owner a moment before the new one.
   const bool misses_owner = std::ranges::any_of(
-      slots_.unclaimed(), [&](const auto& slot) { return step_.now - slot.second.since > timing_.peer_timeout(); });
+      slots_.unclaimed(), [&](const auto& slot) { return now() - slot.second.since > timing_.peer_timeout(); });
   return moves_slots || doubts_voters || !data_.loaded || data_.awaiting.active || misses_owner || !m.spare.empty();
 }
 
 // Pings all nodes, since this node does not know whose news it has missed.
 void FlatBus::sweep() {
-  if (step_.now < next_sweep_) return;
-  next_sweep_ = step_.now + std::max({2 * config_.node_timeout, timing_.peer_timeout() / 2,
-                                      kTimePerSweptNode * std::ssize(nodes_)});
-  step_.log(LogLevel::kVerbose, "This node may have missed news: asking all nodes.");
+  if (now() < next_sweep_) return;
+  next_sweep_ =
+      now() + std::max({2 * config_.node_timeout, timing_.peer_timeout() / 2, kTimePerSweptNode * std::ssize(nodes_)});
+  step_->log(LogLevel::kVerbose, "This node may have missed news: asking all nodes.");
   for (Node* n : nodes_) {
     if (n != self_ && !n->is_watched && !n->ping_sent) heartbeats_.send_ping(*n);
   }
@@ -46,8 +54,8 @@ void FlatBus::sweep() {
 // Both nodes get the same news within a node timeout, and make their digests with their next views.
 void FlatBus::compare_state(Node& voter) {
   if (!voter.digests || voter.digests->state == bus_.digests.state) return voter.differs_since.reset();
-  if (!voter.differs_since) voter.differs_since = step_.now;
-  if (step_.now - *voter.differs_since > timing_.peer_timeout() + config_.view_refresh + nodes_.pace()) sweep();
+  if (!voter.differs_since) voter.differs_since = now();
+  if (now() - *voter.differs_since > timing_.peer_timeout() + config_.view_refresh + nodes_.pace()) sweep();
 }
 
 bool FlatBus::has_formed() {
@@ -60,8 +68,8 @@ bool FlatBus::has_formed() {
 // While a cluster forms, each node connects to all others and tells them each change, and all primaries vote.
 void FlatBus::review_forming() {
   if (timing_.is_very_large() && slots_.assigned() == 0) {
-    bus_.forming_until = step_.now + kLongestForming;
-  } else if (bus_.forming_until && (step_.now >= *bus_.forming_until || !timing_.is_very_large() || has_formed())) {
+    bus_.forming_until = now() + kLongestForming;
+  } else if (bus_.forming_until && (now() >= *bus_.forming_until || !timing_.is_very_large() || has_formed())) {
     bus_.forming_until.reset();
     nodes_.touch_all();
   }
@@ -80,13 +88,13 @@ void FlatBus::on_flat_heartbeat(Node& sender, const bus::Message& m) {
   if (std::exchange(sender.digests, told) && !told) nodes_.touch(sender);
   if (!bus_.is_flat) return;
   // No PING of that node may come any more (heartbeat.cc, repeat_meet).
-  if (told && sender.met_at && step_.now - *sender.met_at >= timing_.handshake_timeout()) sender.pinged_us = true;
-  if (sender.link.value == 0 && sender.connect_after > step_.now + kShortestReconnectPause) {
-    sender.connect_after = step_.now;
+  if (told && sender.met_at && now() - *sender.met_at >= timing_.handshake_timeout()) sender.pinged_us = true;
+  if (sender.link.value == 0 && sender.connect_after > now() + kShortestReconnectPause) {
+    sender.connect_after = now();
     nodes_.touch(sender);
   }
   // The sender checks its link to this node, and the link in the other direction may share that one's fate.
-  const bool is_unchecked = !sender.ping_sent && step_.now - sender.last_ping > timing_.peer_timeout();
+  const bool is_unchecked = !sender.ping_sent && now() - sender.last_ping > timing_.peer_timeout();
   if (m.header.type == bus::MessageType::kPing && !sender.is_watched && is_unchecked) heartbeats_.send_ping(sender);
   voters_.is_voter(sender) ? compare_state(sender) : sender.differs_since.reset();
 }

@@ -3,11 +3,15 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
 #include <charconv>
-#include <string>
-#include <string_view>
-#include <utility>
+
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/peers/admission.h"
+#include "node/cluster/peers/links.h"
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/queries/shards.h"
+#include "node/cluster/state/membership.h"
 
 namespace guccho::cluster {
 namespace {
@@ -77,7 +81,7 @@ Node* Handshakes::add_handshake_node(const std::string& ip, uint16_t port, uint1
                                      const NodeId& expected) {
   admission_.before_handshake();
   // It goes by a random name until its PONG tells its own.
-  Node* n = nodes_.add(step_.rng.node_id(), static_cast<uint16_t>(bus::kFlagHandshake | (meet ? bus::kFlagMeet : 0)));
+  Node* n = nodes_.add(step_->rng.node_id(), static_cast<uint16_t>(bus::kFlagHandshake | (meet ? bus::kFlagMeet : 0)));
   n->expected = expected;
   n->asks_first = !expected.is_null() || admission_.may_refuse();
   n->ip = ip;
@@ -95,7 +99,7 @@ OrRefusal<void> Handshakes::start_handshake(const std::string& ip, uint16_t port
   }
   if (handshake_in_progress(ip, bus_port, expected)) return {};
   add_handshake_node(ip, port, 0, bus_port, true, expected);
-  step_.changed(Urgency::kNow);
+  step_->changed(Urgency::kNow);
   return {};
 }
 
@@ -104,9 +108,9 @@ void Handshakes::learn_own_address(const MessageReceived& e) {
   const bool meet = e.message->header.type == bus::MessageType::kMeet;
   if (!meet && !self_->ip.empty()) return;
   self_->ip = e.local_ip;
-  saves_.later = true;
-  step_.changed(Urgency::kTick);
-  step_.notice("This node's own IP address is now " + self_->ip);
+  files_->save_later();
+  step_->changed(Urgency::kTick);
+  step_->notice("This node's own IP address is now " + self_->ip);
 }
 
 void Handshakes::on_meet(const MessageReceived& e) {
@@ -121,8 +125,8 @@ void Handshakes::on_meet(const MessageReceived& e) {
 bool Handshakes::on_handshake_pong(Node& node, const MessageReceived& e) {
   const bus::Header& h = e.message->header;
   if (!node.expected.is_null() && node.expected != h.sender) {
-    step_.notice(fmt::format("Handshake with {}:{} ended: node {} answers there, {} was expected.", node.ip, node.port,
-                             h.sender.view(), node.expected.view()));
+    step_->notice(fmt::format("Handshake with {}:{} ended: node {} answers there, {} was expected.", node.ip, node.port,
+                              h.sender.view(), node.expected.view()));
     links_.remove_node(node);
     return false;
   }
@@ -144,26 +148,26 @@ bool Handshakes::on_handshake_pong(Node& node, const MessageReceived& e) {
     return false;
   }
   if (known != nullptr) {
-    step_.log(LogLevel::kVerbose,
-              fmt::format("A handshake reached the known node {}, whose address may be new.", h.sender.view()));
+    step_->log(LogLevel::kVerbose,
+               fmt::format("A handshake reached the known node {}, whose address may be new.", h.sender.view()));
     update_address(*known, e);
     links_.remove_node(node);
     return false;
   }
   // A node that restarts without any peer on disk answers all members as a stranger, and nobody introduces it again.
-  if (!shards_.knows_members()) saves_.save_now();
+  if (!shards_.knows_members()) files_->save_now();
   links_.rename_node(node, h.sender);
   node.clear(bus::kFlagHandshake | bus::kFlagMeet);
   node.set(static_cast<uint16_t>(h.flags & (bus::kFlagPrimary | bus::kFlagReplica)));
   if (!node.is_primary() && !node.is_replica()) node.set(bus::kFlagPrimary);
-  node.met_at = step_.now;
+  node.met_at = now();
   node.incarnation = h.own ? h.own->incarnation : 0;
-  node.answered_on_link = step_.now;
+  node.answered_on_link = now();
   nodes_.touch(node);
   nodes_.lift_ban(h.sender);
-  saves_.later = true;
-  step_.changed(Urgency::kTick);
-  step_.log(LogLevel::kDebug, fmt::format("Handshake with node {} completed.", h.sender.view()));
+  files_->save_later();
+  step_->changed(Urgency::kTick);
+  step_->log(LogLevel::kDebug, fmt::format("Handshake with node {} completed.", h.sender.view()));
   return true;
 }
 
@@ -173,7 +177,7 @@ void Handshakes::update_address(Node& sender, const MessageReceived& e) {
   if (e.link == sender.link || h.bus_port == 0) return;
   const std::string& ip = announced_ip(e);
   if (ip.empty()) return;
-  if (!std::exchange(sender.ports_confirmed, true)) step_.changed(Urgency::kTick);
+  if (!std::exchange(sender.ports_confirmed, true)) step_->changed(Urgency::kTick);
   if (ip == sender.ip && h.port == sender.port && h.plain_port == sender.other_port && h.bus_port == sender.bus_port) {
     return;
   }
@@ -183,19 +187,19 @@ void Handshakes::update_address(Node& sender, const MessageReceived& e) {
   sender.bus_port = h.bus_port;
   sender.clear(bus::kFlagNoAddr);
   links_.close_link(sender);
-  sender.connect_after = step_.now;
+  sender.connect_after = now();
   links_.open_link(sender);
-  saves_.later = true;
-  step_.changed(Urgency::kNow);
-  step_.log(LogLevel::kNotice,
-            fmt::format("Address updated for node {}, now {}:{}", sender.id.view(), sender.ip, sender.port));
+  files_->save_later();
+  step_->changed(Urgency::kNow);
+  step_->log(LogLevel::kNotice,
+             fmt::format("Address updated for node {}, now {}:{}", sender.id.view(), sender.ip, sender.port));
   if (self_->is_replica() && self_->primary == &sender) {
-    step_.emit(SetReplicaOf{.primary = sender.id, .reason = "the primary's address changed"});
+    step_->emit(SetReplicaOf{.primary = sender.id, .reason = "the primary's address changed"});
   }
 }
 
 bool Handshakes::handshake_expired(const Node& n) const {
-  return n.in_handshake() && step_.now - n.known_since > timing_.handshake_timeout();
+  return n.in_handshake() && now() - n.known_since > timing_.handshake_timeout();
 }
 
 void Handshakes::apply_announce() {
@@ -216,8 +220,8 @@ void Handshakes::apply_announce() {
   }
   self.ports_confirmed = true;
   self.version = own_version();
-  saves_.later = true;
-  step_.changed(Urgency::kNow);
+  files_->save_later();
+  step_->changed(Urgency::kNow);
 }
 
 }  // namespace guccho::cluster

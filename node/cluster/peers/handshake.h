@@ -3,36 +3,13 @@
 
 #include <string>
 
-#include "node/cluster/config.h"
-#include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/peers/admission.h"
-#include "node/cluster/peers/links.h"
-#include "node/cluster/queries/bus_timing.h"
-#include "node/cluster/queries/shards.h"
-#include "node/cluster/refusal.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/save_requests.h"
-#include "node/cluster/state/step_context.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct HandshakesUses {
-  const Config& config_;
-  StepContext& step_;
-  SaveRequests& saves_;
-  Membership& nodes_;
-  Node* const self_;
-  const BusTiming& timing_;
-  const Shards& shards_;
-  Heartbeats& heartbeats_;
-  Links& links_;
-  Admission& admission_;
-};
-
-class Handshakes : private HandshakesUses {
+class Handshakes : Context {
  public:
-  explicit Handshakes(const HandshakesUses& uses) : HandshakesUses(uses) {}
+  using Context::Context;
 
   // `expected`: who must answer there; null: whoever does.
   OrRefusal<void> start_handshake(const std::string& ip, uint16_t port, uint16_t bus_port, const NodeId& expected);

@@ -4,7 +4,11 @@
 
 #include <fmt/core.h>
 
-#include <utility>
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
 namespace {
@@ -24,8 +28,8 @@ void take_incarnation(Node& node, uint32_t incarnation) {
 // In a large cluster the last answer may be old because nobody has asked. So a PING must have waited too.
 bool Incarnations::still_answers(const Node& node) const {
   if (!node.link_open || !node.answered_on_link) return false;
-  const bool is_overdue = node.ping_sent && step_.now - *node.ping_sent > config_.node_timeout / 4;
-  return !is_overdue || step_.now - *node.answered_on_link <= config_.node_timeout;
+  const bool is_overdue = node.ping_sent && now() - *node.ping_sent > config_.node_timeout / 4;
+  return !is_overdue || now() - *node.answered_on_link <= config_.node_timeout;
 }
 
 void Incarnations::send_rejection(LinkId link) {
@@ -36,27 +40,27 @@ void Incarnations::send_rejection(LinkId link) {
 
 // A peer repeats its rejection with each PING, which is twice in a node timeout.
 bool Incarnations::rejects_this_process(const Node& peer) const {
-  return peer.rejected_us_at && step_.now - *peer.rejected_us_at <= 2 * timing_.peer_timeout();
+  return peer.rejected_us_at && now() - *peer.rejected_us_at <= 2 * timing_.peer_timeout();
 }
 
 // A restart can be faster than the peers' notice of the old process's end. Such a rejection ends within a timeout.
 bool Incarnations::has_lasted() const {
-  return service_.twin.is_duplicate && step_.now - service_.twin.since > 2 * config_.node_timeout;
+  return service_.twin.is_duplicate && now() - service_.twin.since > 2 * config_.node_timeout;
 }
 
 bool Incarnations::admits_process(Node& sender, const MessageReceived& e) {
   const bus::Header& h = e.message->header;
   if (h.type == bus::MessageType::kAlive) return true;  // it has no incarnation
   if (h.own && h.own->rejects_incarnation) {
-    sender.heard = step_.now;
-    sender.rejected_us_at = step_.now;
+    sender.heard = now();
+    sender.rejected_us_at = now();
     service_.twin.has_rejections = true;
     return false;
   }
   const uint32_t incarnation = h.own ? h.own->incarnation : 0;
   if (e.link == sender.link) {
     take_incarnation(sender, incarnation);
-    sender.answered_on_link = step_.now;
+    sender.answered_on_link = now();
     sender.rejected_us_at.reset();
   } else if (incarnation == sender.incarnation || !still_answers(sender)) {
     take_incarnation(sender, incarnation);
@@ -82,17 +86,17 @@ void Incarnations::review_rejections() {
   }
   const bool is_duplicate = rejecting != 0 && rejecting >= accepting;
   if (is_duplicate != service_.twin.is_duplicate) {
-    if (service_.twin.was_logged) step_.notice("The peers accept this process now.");
-    step_.mark(Mark::kDuplicate);
-    service_.twin = {.is_duplicate = is_duplicate, .since = step_.now};
-    step_.changed(Urgency::kNow);
+    if (service_.twin.was_logged) step_->notice("The peers accept this process now.");
+    step_->mark(Mark::kDuplicate);
+    service_.twin = {.is_duplicate = is_duplicate, .since = now()};
+    step_->changed(Urgency::kNow);
   }
   service_.twin.has_rejections = rejecting != 0;
   if (!has_lasted() || std::exchange(service_.twin.was_logged, true)) return;
-  step_.log(LogLevel::kWarning,
-            fmt::format("DuplicateNodeId: another process runs as node {}, so this process serves nothing. If its "
-                        "directory is a copy, stop it, or start it without nodes.conf to read the copy alone.",
-                        self_->id.view()));
+  step_->log(LogLevel::kWarning,
+             fmt::format("DuplicateNodeId: another process runs as node {}, so this process serves nothing. If its "
+                         "directory is a copy, stop it, or start it without nodes.conf to read the copy alone.",
+                         self_->id.view()));
 }
 
 }  // namespace guccho::cluster

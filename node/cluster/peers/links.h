@@ -3,35 +3,13 @@
 
 #include <optional>
 
-#include "node/cluster/config.h"
-#include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/peers/failure.h"
-#include "node/cluster/queries/bus_timing.h"
-#include "node/cluster/state/failure_detector.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/move_state.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/step_context.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct LinksUses {
-  const Config& config_;
-  StepContext& step_;
-  Membership& nodes_;
-  Node* const self_;
-  SlotOwners& slots_;
-  FailureDetector& failures_;
-  MoveState& moves_;
-  const BusTiming& timing_;
-  Heartbeats& heartbeats_;
-  Suspicions& suspicions_;
-};
-
-class Links : private LinksUses {
+class Links : Context {
  public:
-  explicit Links(const LinksUses& uses) : LinksUses(uses) {}
+  using Context::Context;
 
   void open_link(Node& node);
   // When a node that does not answer may be looked for by its host name; nothing: it has none, or it answers.

@@ -1,10 +1,13 @@
 // Timeouts and periods of the bus. They grow while a large cluster forms or is overloaded (docs/internals/flat-bus.md).
 #include "node/cluster/queries/bus_timing.h"
 
-#include <algorithm>
-
 #include "node/cluster/quorum/voter_choice.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/bus_state.h"
+#include "node/cluster/state/failure_detector.h"
+#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
+#include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
 namespace {
@@ -19,7 +22,7 @@ constexpr int kRoundTripsPerRepeat = 8;
 }  // namespace
 
 bool BusTiming::has_just_resumed() const {
-  return step_.now < service_.stand_still.until + config_.node_timeout / 2;
+  return now() < service_.stand_still.until + config_.node_timeout / 2;
 }
 
 bool BusTiming::is_near(const Node& n) const {

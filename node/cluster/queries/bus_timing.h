@@ -1,31 +1,13 @@
 // Which peers this node watches, and how long it waits for them.
 #pragma once
 
-#include "node/cluster/config.h"
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/bus_state.h"
-#include "node/cluster/state/failure_detector.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/service_state.h"
-#include "node/cluster/state/step_context.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct BusTimingUses {
-  const Config& config_;
-  const StepContext& step_;
-  const Membership& nodes_;
-  Node* const self_;
-  const FailureDetector& failures_;
-  const BusState& bus_;
-  const ServiceState& service_;
-  const Voters& voters_;
-};
-
-class BusTiming : private BusTimingUses {
+class BusTiming : Context {
  public:
-  explicit BusTiming(const BusTimingUses& uses) : BusTimingUses(uses) {}
+  using Context::Context;
 
   bool has_just_resumed() const;
   bool is_very_large() const;

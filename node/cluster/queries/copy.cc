@@ -3,10 +3,12 @@
 // The timeline histories decide. The data generations and shard IDs below them are for copies of an unknown root.
 #include "node/cluster/queries/copy.h"
 
-#include <compare>
-#include <optional>
-
+#include "node/cluster/persisted.h"
+#include "node/cluster/queries/move_checks.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
+#include "node/cluster/state/service_state.h"
 #include "node/timelines/comparison.h"
 
 namespace guccho::cluster {
@@ -73,7 +75,7 @@ bool Copies::receives_copy() const {
 // FAIL outlasts a primary's return by twice the node timeout. Meanwhile the primary feeds us or asks us to take over.
 bool Copies::primary_is_back_with_more() const {
   const Node& primary = *self_->primary;
-  const bool answers = primary.link_open && primary.answered_here && step_.now - primary.heard < config_.node_timeout;
+  const bool answers = primary.link_open && primary.answered_here && now() - primary.heard < config_.node_timeout;
   if (!answers || data_.replication.link_up) return false;
   return data_.held_partial || (!primary.generation.awaiting_takeover && rank_copies(primary, *self_) > 0);
 }
@@ -99,7 +101,7 @@ std::optional<bus::Witness> Copies::witness_for(const Node& candidate) const {
   const Node* primary = candidate.primary;
   if (!candidate.version.knows_histories() || primary == nullptr || primary == self_) return std::nullopt;
   if (!primary->told.copy.is_known() || primary->told.is_loading) return std::nullopt;
-  return bus::Witness{primary->told.copy, std::chrono::duration_cast<Millis>(step_.now - primary->told_at)};
+  return bus::Witness{primary->told.copy, std::chrono::duration_cast<Millis>(now() - primary->told_at)};
 }
 
 bool Copies::has_settled_data() const {

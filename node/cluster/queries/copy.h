@@ -4,32 +4,13 @@
 #include <compare>
 #include <optional>
 
-#include "node/cluster/config.h"
-#include "node/cluster/generation.h"
-#include "node/cluster/persisted.h"
-#include "node/cluster/queries/move_checks.h"
-#include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/service_state.h"
-#include "node/cluster/state/step_context.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct CopiesUses {
-  const Config& config_;
-  const StepContext& step_;
-  const Membership& nodes_;
-  Node* const self_;
-  const OwnRecords& own_;
-  const LocalData& data_;
-  const ServiceState& service_;
-  const MoveChecks& move_checks_;
-};
-
-class Copies : private CopiesUses {
+class Copies : Context {
  public:
-  explicit Copies(const CopiesUses& uses) : CopiesUses(uses) {}
+  using Context::Context;
 
   // Whether the slots of this shard have moved away, and `primary` is of another shard.
   bool leaves_emptied_shard(const Node& primary) const;

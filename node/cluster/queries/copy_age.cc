@@ -4,8 +4,11 @@
 // election has heard it. The candidate says for how long the primary must have been silent, and each voter checks that.
 #include "node/cluster/queries/copy_age.h"
 
-#include <algorithm>
-#include <optional>
+#include "node/cluster/persisted.h"
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/queries/copy.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
 namespace {
@@ -39,25 +42,25 @@ std::optional<Instant> CopyAge::last_in_sync() const {
 
 void CopyAge::note_serving(Node& primary) const {
   // A network that heals delivers old messages, even those of a dead sender. A primary that serves soon sends more.
-  if (primary.heard != Instant{} && step_.now - primary.heard > 2 * config_.node_timeout) {
-    primary.late_until = step_.now + kLateBurst;
+  if (primary.heard != Instant{} && now() - primary.heard > 2 * config_.node_timeout) {
+    primary.late_until = now() + kLateBurst;
     if (!primary.heard_serving) primary.heard_serving = primary.heard;  // this is the news of its election
   }
-  if (step_.now < primary.late_until) return;
+  if (now() < primary.late_until) return;
   // Just after a stand-still, a message may have waited in its socket for all that time.
-  primary.heard_serving = timing_.has_just_resumed() ? service_.stand_still.from : step_.now;
+  primary.heard_serving = timing_.has_just_resumed() ? service_.stand_still.from : now();
 }
 
 std::chrono::seconds CopyAge::needed_silence() const {
   const std::optional<Instant> since = last_in_sync();
   if (config_.replica_validity_factor == 0 || !since) return {};
-  return std::chrono::ceil<std::chrono::seconds>(std::max(step_.now - *since - allowed_age(), Micros(0)));
+  return std::chrono::ceil<std::chrono::seconds>(std::max(now() - *since - allowed_age(), Micros(0)));
 }
 
 bool CopyAge::has_served_within(const Node& primary, const Node& replica, Micros time) const {
-  if (primary.heard_serving) return step_.now - *primary.heard_serving < time;
+  if (primary.heard_serving) return now() - *primary.heard_serving < time;
   // A restarted voter has only its nodes.conf, which shows whether the primary went on without the replica.
-  return replica.failed_before_start && step_.now - *step_.started < time;
+  return replica.failed_before_start && now() - *step_->started < time;
 }
 
 // A replica that was restarted (or attached) while its primary was down has not been in sync since. Without what it

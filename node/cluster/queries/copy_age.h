@@ -3,31 +3,13 @@
 
 #include <optional>
 
-#include "node/cluster/config.h"
-#include "node/cluster/persisted.h"
-#include "node/cluster/queries/bus_timing.h"
-#include "node/cluster/queries/copy.h"
-#include "node/cluster/state/local_data.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/service_state.h"
-#include "node/cluster/state/step_context.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct CopyAgeUses {
-  const Config& config_;
-  const StepContext& step_;
-  Node* const self_;
-  const OwnRecords& own_;
-  const LocalData& data_;
-  const ServiceState& service_;
-  const BusTiming& timing_;
-  const Copies& copies_;
-};
-
-class CopyAge : private CopyAgeUses {
+class CopyAge : Context {
  public:
-  explicit CopyAge(const CopyAgeUses& uses) : CopyAgeUses(uses) {}
+  using Context::Context;
 
   // Call it before Node::heard is updated.
   void note_serving(Node& primary) const;

@@ -1,6 +1,8 @@
 // A node that stops takes no slots and no role, since it would soon end with them. A stalled replica takes no role.
 #include "node/cluster/queries/fitness.h"
 
+#include "node/cluster/state/local_data.h"
+
 namespace guccho::cluster {
 namespace {
 

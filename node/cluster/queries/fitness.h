@@ -1,20 +1,13 @@
 // What a node refuses while it stops or stalls.
 #pragma once
 
-#include "node/cluster/refusal.h"
-#include "node/cluster/state/local_data.h"
-#include "node/cluster/state/node.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct FitnessChecksUses {
-  Node* const self_;
-  const LocalData& data_;
-};
-
-class FitnessChecks : private FitnessChecksUses {
+class FitnessChecks : Context {
  public:
-  explicit FitnessChecks(const FitnessChecksUses& uses) : FitnessChecksUses(uses) {}
+  using Context::Context;
 
   bool refuses_meets() const;
   OrRefusal<void> check_fitness(const Request& request) const;

@@ -3,10 +3,11 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <optional>
-#include <string>
-
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/quorum/round.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/move_state.h"
 #include "node/cluster/state/node_facts.h"
 
 namespace guccho::cluster {
@@ -21,7 +22,7 @@ std::string MoveChecks::obstacle_to_claim(const bus::Claim& claim) const {
   if (const std::optional<NodeId> candidate = acceptor_.possible_winner(claim)) {
     return fmt::format("Replica {} may have been elected, and has not told the outcome", candidate->view());
   }
-  Round trial(rounds_);
+  Round trial(*this);
   for (const Node* n : nodes_) {
     if (n != self_ && is_reachable(*n)) trial.add_acceptance(n->id);
   }

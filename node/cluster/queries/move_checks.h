@@ -3,27 +3,13 @@
 
 #include <string>
 
-#include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/quorum/round.h"
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/move_state.h"
-#include "node/cluster/state/node.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct MoveChecksUses {
-  const Membership& nodes_;
-  Node* const self_;
-  const MoveState& moves_;
-  const Acceptor& acceptor_;
-  const RoundContext& rounds_;
-  const Voters& voters_;
-};
-
-class MoveChecks : private MoveChecksUses {
+class MoveChecks : Context {
  public:
-  explicit MoveChecks(const MoveChecksUses& uses) : MoveChecksUses(uses) {}
+  using Context::Context;
 
   // No voter, and no node of the two shards, is known to lack the messages of a claim.
   bool can_confirm(const Node& from, const Node& to) const;

@@ -3,10 +3,10 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <optional>
-#include <string_view>
-#include <vector>
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/quorum/roster_store.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
 

@@ -5,27 +5,13 @@
 #include <string_view>
 #include <vector>
 
-#include "node/cluster/config.h"
-#include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/refusal.h"
-#include "node/cluster/state/local_data.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/service_state.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct RosterChecksUses {
-  const Config& config_;
-  Node* const self_;
-  const LocalData& data_;
-  const ManualFailover& manual_;
-  const MemberState& members_;
-  const Acceptor& acceptor_;
-};
-
-class RosterChecks : private RosterChecksUses {
+class RosterChecks : Context {
  public:
-  explicit RosterChecks(const RosterChecksUses& uses) : RosterChecksUses(uses) {}
+  using Context::Context;
 
   std::optional<std::vector<NodeId>> shown_members() const;
   // Of this replica, by the newest roster that it knows.

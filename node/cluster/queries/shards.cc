@@ -1,8 +1,10 @@
 // A node's shard shows in whom it follows, and otherwise in its shard ID.
 #include "node/cluster/queries/shards.h"
 
-#include <algorithm>
-#include <vector>
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/service_state.h"
+#include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
 

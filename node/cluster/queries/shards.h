@@ -3,27 +3,13 @@
 
 #include <vector>
 
-#include "node/cluster/config.h"
-#include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/service_state.h"
-#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct ShardsUses {
-  const Config& config_;
-  const Membership& nodes_;
-  Node* const self_;
-  const SlotOwners& slots_;
-  const ServiceState& service_;
-  const Acceptor& acceptor_;
-};
-
-class Shards : private ShardsUses {
+class Shards : Context {
  public:
-  explicit Shards(const ShardsUses& uses) : ShardsUses(uses) {}
+  using Context::Context;
 
   bool knows_members() const;
   bool is_lone() const;

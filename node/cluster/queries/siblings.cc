@@ -1,10 +1,8 @@
 // The replica with the best copy goes first.
 #include "node/cluster/queries/siblings.h"
 
-#include <algorithm>
-#include <compare>
-#include <vector>
-
+#include "node/cluster/queries/copy.h"
+#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/state/node_facts.h"
 
 namespace guccho::cluster {

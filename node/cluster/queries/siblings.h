@@ -3,21 +3,13 @@
 
 #include <vector>
 
-#include "node/cluster/queries/copy.h"
-#include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/state/node.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct SiblingsUses {
-  Node* const self_;
-  const Acceptor& acceptor_;
-  const Copies& copies_;
-};
-
-class Siblings : private SiblingsUses {
+class Siblings : Context {
  public:
-  explicit Siblings(const SiblingsUses& uses) : SiblingsUses(uses) {}
+  using Context::Context;
 
   bool goes_first(const Node& sibling) const;
   std::vector<Node*> electable() const;

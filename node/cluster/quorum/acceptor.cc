@@ -1,11 +1,10 @@
 // How promises are made, kept and ended. obstacles.cc says when one stands in the way of a proposal.
 #include "node/cluster/quorum/acceptor.h"
 
-#include <algorithm>
-#include <utility>
-
-#include "node/cluster/invariant.h"
+#include "node/cluster/files/state_files.h"
 #include "node/cluster/quorum/conflicts.h"
+#include "node/cluster/roles/roster.h"
+#include "node/cluster/state/membership.h"
 
 namespace guccho::cluster {
 
@@ -21,20 +20,20 @@ bool erase_votes(std::vector<bus::OpenVote>& votes, const NodeId& candidate, Cur
          0;
 }
 
-Acceptor::Acceptor(const PersistedData& stored, StepContext& step, SaveRequests& saves, const Membership& nodes,
-                   const SlotOwners& slots, Node* self, const Candidacy& election)
-    : step_(step),
-      saves_(saves),
-      nodes_(nodes),
-      slots_(slots),
-      self_(self),
-      election_(election),
-      epochs_(stored.conf.current_epoch, stored.conf.last_vote_epoch),
-      votes_(stored.own.votes),
-      claims_(stored.own.claims),
-      refused_up_to_(stored.own.refused_up_to),
-      rosters_(stored.own.rosters) {
+void Acceptor::restore(const PersistedData& stored) {
+  epochs_ = EpochClock(stored.conf.current_epoch, stored.conf.last_vote_epoch);
+  votes_ = stored.own.votes;
+  claims_ = stored.own.claims;
+  refused_up_to_ = stored.own.refused_up_to;
+  rosters_ = RosterStore(stored.own.rosters);
   for (const bus::Claim& claim : claims_) epochs_.observe(CurrentEpoch(claim.epoch.value));
+}
+
+void Acceptor::store(OwnState& state) const {
+  state.claims = claims_;
+  state.refused_up_to = refused_up_to_;
+  state.votes = votes_;
+  state.rosters = rosters_.all();
 }
 
 std::optional<Objection> Acceptor::judge(const Proposal& proposal) const {
@@ -46,7 +45,7 @@ std::optional<Objection> Acceptor::judge(const Proposal& proposal) const {
 }
 
 std::optional<Objection> Acceptor::agree(const Proposal& proposal) {
-  require(saves_.can_save(), "a voter that cannot save promises nothing");
+  require(files_->can_save(), "a voter that cannot save promises nothing");
   std::optional<Objection> objection = judge(proposal);
   if (!objection) promise(proposal);
   return objection;
@@ -60,17 +59,17 @@ void Acceptor::promise(const Proposal& proposal) {
       // Other candidates never tell that they have lost.
       if (proposer->version.knows_claims()) remember_vote({proposer->id, proposer->primary->id, proposal.epoch});
       if (proposal.standing != bus::Standing()) void_rosters_of(proposer->id, ConfigEpoch(proposal.epoch.value));
-      return saves_.save_now();
+      return files_->save_now();
     case Decision::kReelection:
       if (epochs_.has_voted_for(proposer->id, proposal.epoch)) return;
       epochs_.vote_for(proposer->id);
       remember_vote({proposer->id, proposer->id, proposal.epoch});
-      return saves_.save_now();
+      return files_->save_now();
     case Decision::kClaim:
       return store_claim(*proposal.claim);
     case Decision::kEpoch:
       // Each later election in that shard then has a greater epoch.
-      if (epochs_.abstain_up_to(proposal.epoch)) saves_.save_now();
+      if (epochs_.abstain_up_to(proposal.epoch)) files_->save_now();
       return;
     case Decision::kRoster:
       // Each roster is stored when it arrives, since that can only prevent an election.
@@ -82,7 +81,7 @@ void Acceptor::promise(const Proposal& proposal) {
 void Acceptor::refuse_for_good(const bus::Claim& claim) {
   if (refused_up_to_ >= claim.epoch) return;
   refused_up_to_ = claim.epoch;
-  saves_.own_file = true;
+  files_->save_state_file();
 }
 
 void Acceptor::store_claim(const bus::Claim& claim) {
@@ -90,13 +89,13 @@ void Acceptor::store_claim(const bus::Claim& claim) {
   require(is_open(claim), "a voter stores only a claim that is open");
   claims_.push_back(claim);
   epochs_.observe(CurrentEpoch(claim.epoch.value));
-  saves_.save_own_with_members();
+  files_->save_state_file_with_nodes();
 }
 
 void Acceptor::store_roster(const bus::Roster& roster) {
   if (!rosters_.store(roster)) return;
-  saves_.save_own_with_members();
-  if (roster.primary == self_->shard_primary().id) step_.changed(Urgency::kNow);
+  files_->save_state_file_with_nodes();
+  if (roster.primary == self_->shard_primary().id) step_->changed(Urgency::kNow);
 }
 
 // The candidate may have been a primary before. Its members of that time lack the writes of its successors.
@@ -120,21 +119,21 @@ void Acceptor::inherit_promises(const bus::Ledger& ledger) {
 }
 
 void Acceptor::remember_vote(const bus::OpenVote& vote) {
-  saves_.own_file |= add_vote(votes_, vote);
+  if (add_vote(votes_, vote)) files_->save_state_file();
 }
 
 void Acceptor::close_votes(const NodeId& candidate, CurrentEpoch epoch) {
-  if (erase_votes(votes_, candidate, epoch)) saves_.own_outdated = saves_.later = true;
+  if (erase_votes(votes_, candidate, epoch)) files_->prune_state_file_later();
 }
 
 void Acceptor::drop_claim(const bus::Claim& claim) {
   std::erase(claims_, claim);
-  saves_.note_ended();
+  files_->note_ended_move();
 }
 
 void Acceptor::drop_outdated() {
   const bool had_votes = std::erase_if(votes_, [this](const bus::OpenVote& vote) { return !still_matters(vote); }) != 0;
-  if (rosters_.drop_forgotten(nodes_) || had_votes) saves_.own_outdated = saves_.later = true;
+  if (rosters_.drop_forgotten(nodes_) || had_votes) files_->prune_state_file_later();
 }
 
 void Acceptor::reset(bool is_hard) {

@@ -8,21 +8,20 @@
 #include <string>
 #include <vector>
 
+#include "node/cluster/context.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/quorum/epoch_clock.h"
 #include "node/cluster/quorum/proposal.h"
 #include "node/cluster/quorum/roster_store.h"
-#include "node/cluster/state/candidacy.h"
-#include "node/cluster/state/save_requests.h"
-#include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/step_context.h"
 
 namespace guccho::cluster {
 
-class Acceptor {
+class Acceptor : Context {
  public:
-  Acceptor(const PersistedData& stored, StepContext& step, SaveRequests& saves, const Membership& nodes,
-           const SlotOwners& slots, Node* self, const Candidacy& election);
+  using Context::Context;
+
+  void restore(const PersistedData& stored);
+  void store(OwnState& state) const;
 
   // --- proposals ---
   // Returns nullopt if no conflict forbids the proposal.
@@ -104,13 +103,6 @@ class Acceptor {
   bool may_depose(const bus::OpenVote& vote, const NodeId& primary) const;
   std::optional<bus::OpenVote> own_candidacy() const;
   void promise(const Proposal& proposal);
-
-  StepContext& step_;
-  SaveRequests& saves_;
-  const Membership& nodes_;
-  const SlotOwners& slots_;
-  Node* const self_;
-  const Candidacy& election_;
 
   EpochClock epochs_;
   std::vector<bus::OpenVote> votes_;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <cstdint>
 
 #include "node/base/types.h"
 #include "node/cluster/invariant.h"

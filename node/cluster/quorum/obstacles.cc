@@ -1,9 +1,11 @@
 // When a promise of the acceptor, or its knowledge of the owners, stands in the way of a proposal.
 #include <fmt/core.h>
 
-#include <algorithm>
-
 #include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/roles/roster.h"
+#include "node/cluster/state/candidacy.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
 namespace {

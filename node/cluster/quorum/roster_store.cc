@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "node/cluster/roles/roster.h"
 #include "node/cluster/state/membership.h"
 
 namespace guccho::cluster {

@@ -5,6 +5,7 @@
 // real roster.
 #pragma once
 
+#include <cstdint>
 #include <utility>
 #include <vector>
 

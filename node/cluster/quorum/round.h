@@ -8,24 +8,15 @@
 #include <span>
 #include <vector>
 
+#include "node/cluster/context.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/tally.h"
-#include "node/cluster/quorum/voters.h"
 
 namespace guccho::cluster {
 
-// The parts by which a round counts.
-struct RoundContext {
-  const Membership& nodes;
-  const Node& self;
-  const VoterRegister& electorate;
-  const Voters& voters;
-  const Acceptor& acceptor;
-};
-
 class Round {
  public:
-  explicit Round(const RoundContext& context, bus::Claim subject = {}, Instant ask_at = {});
+  explicit Round(const Context& context, bus::Claim subject = {}, Instant ask_at = {});
 
   // An answer repeats the subject, where the proposal is a claim, an epoch or a re-election.
   const bus::Claim& subject() const { return subject_; }
@@ -61,7 +52,7 @@ class Round {
   bool is_current() const;
   void add(std::vector<NodeId>& answers, const NodeId& voter);
 
-  const RoundContext* context_;
+  const Context* context_;
   bus::Claim subject_;
   Instant ask_at_;
   uint64_t electorate_tag_ = 0;  // of the voter list under which the answers came

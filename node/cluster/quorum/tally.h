@@ -2,8 +2,6 @@
 // of the primaries that own slots.
 #pragma once
 
-#include <cstddef>
-
 #include "node/cluster/quorum/voter_list.h"
 #include "node/cluster/state/node.h"
 

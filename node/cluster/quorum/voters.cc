@@ -2,11 +2,11 @@
 // us. How the list comes about is in electorate.cc.
 #include "node/cluster/quorum/voters.h"
 
-#include <algorithm>
-#include <vector>
-
-#include "node/cluster/quorum/voter_list.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
+#include "node/cluster/state/service_state.h"
+#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 namespace {
@@ -176,8 +176,8 @@ void Voters::count_slots() const {
 }
 
 void Voters::count_cluster() const {
-  if (!step_.changes.take_need_for_census()) return;
-  census_.counted_at = step_.now;
+  if (std::exchange(census_.version, step_->changes.version()) == step_->changes.version()) return;
+  census_.counted_at = now();
   count_slots();
   count_reach();
 }

@@ -4,17 +4,14 @@
 #include <optional>
 #include <vector>
 
+#include "node/cluster/context.h"
 #include "node/cluster/quorum/tally.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/service_state.h"
-#include "node/cluster/state/step_context.h"
-#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 
 // Counts over all nodes, which count_cluster() brings up to date.
 struct Census {
+  uint64_t version = 0;  // of the changes that it includes
   std::optional<Instant> counted_at;
   uint16_t size = 0;  // primaries that own slots
   uint16_t slots_pfail = 0;
@@ -23,17 +20,9 @@ struct Census {
   bool meets_every_majority = false;  // nobody can be elected without a voter that this node reaches
 };
 
-struct VotersUses {
-  StepContext& step_;
-  const Membership& nodes_;
-  Node* const self_;
-  const VoterRegister& electorate_;
-  const ServiceState& service_;
-};
-
-class Voters : private VotersUses {
+class Voters : Context {
  public:
-  explicit Voters(const VotersUses& uses) : VotersUses(uses) {}
+  using Context::Context;
 
   size_t slot_primaries() const;
   // Is this the list that we hold? By its tag, and by its digest where the sender is new enough to tell it.

@@ -4,11 +4,24 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <utility>
-#include <vector>
-
 #include "node/cluster/claim_text.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/queries/shards.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/roles/leftovers.h"
+#include "node/cluster/roles/role_changes.h"
+#include "node/cluster/roles/shard_moves.h"
+#include "node/cluster/roles/whole_slots.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/move_state.h"
+#include "node/cluster/state/service_state.h"
+#include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
 namespace {
@@ -22,14 +35,14 @@ void Arrivals::end_arrival() {
   if (const auto owned = slots_.of(*self_)) copies -= *owned;
   leftovers_.note_ended_move(copies);
   moves_.arrival = {};
-  saves_.note_ended();
+  files_->note_ended_move();
   move_news_.tell_moves();
 }
 
 void Arrivals::drop_copy() {
   SlotSet slots = own_.arrival.slots;
   if (const auto owned = slots_.of(*self_)) slots -= *owned;
-  step_.notice(fmt::format("Slots {} did not pass to this node: their copy is removed", slots.str()));
+  step_->notice(fmt::format("Slots {} did not pass to this node: their copy is removed", slots.str()));
   end_arrival();
   leftovers_.drop_keys(slots);
 }
@@ -43,9 +56,9 @@ bus::Claim Arrivals::query_of() const {
 }
 
 void Arrivals::ask_for_outcome() {
-  if (step_.now >= moves_.arrival.query_at) {
-    moves_.arrival.query_at = step_.now + timing_.repeat_period(kQueryPeriod);
-    if (moves_.arrival.query == 0) moves_.arrival.query = step_.rng.next() | 1U;
+  if (now() >= moves_.arrival.query_at) {
+    moves_.arrival.query_at = now() + timing_.repeat_period(kQueryPeriod);
+    if (moves_.arrival.query == 0) moves_.arrival.query = step_->rng.next() | 1U;
     const bus::Claim query = query_of();
     for (Node* n : nodes_) {
       if (n != self_ && (n->id == query.from || voters_.is_voter(*n))) {
@@ -53,7 +66,7 @@ void Arrivals::ask_for_outcome() {
       }
     }
   }
-  step_.wake_at(moves_.arrival.query_at);
+  step_->wake_at(moves_.arrival.query_at);
 }
 
 // Returns the slot's owner if that node has got the slot since the move began. Otherwise null.
@@ -70,10 +83,10 @@ Answer Arrivals::handle(const request::ExpectSlots& r) {
   if (!source) return std::unexpected(source.error());
   if (!own_.arrival.from.is_null()) end_arrival();
   own_.arrival = {.from = r.from, .slots = r.slots, .from_epoch = std::max(r.from_epoch, (*source)->config_epoch)};
-  saves_.save_own_with_members();
-  saves_.must_save_own();
-  step_.changes.note_topology();
-  step_.changed(Urgency::kNow);
+  files_->save_state_file_with_nodes();
+  files_->must_save_state_file();
+  step_->changes.note_topology();
+  step_->changed(Urgency::kNow);
   move_news_.tell_moves();
   return "OK";
 }
@@ -92,9 +105,9 @@ Answer Arrivals::handle(const request::OfferClaim& r) {
   uint64_t newest = acceptor_.current_epoch().value;
   for (const Node* n : nodes_) newest = std::max(newest, n->config_epoch.value);
   acceptor_.observe_epoch(CurrentEpoch(newest + 1));
-  moves_.arrival = {.offered = true, .query = 0, .query_at = step_.now + timing_.repeat_period(kQueryPeriod)};
-  step_.changes.note_topology();
-  step_.changed(Urgency::kNow);
+  moves_.arrival = {.offered = true, .query = 0, .query_at = now() + timing_.repeat_period(kQueryPeriod)};
+  step_->changes.note_topology();
+  step_->changed(Urgency::kNow);
   const auto kept = slots_.of(*self_);
   return print_claim({.from = arrival.from,
                       .to = self_->id,
@@ -106,7 +119,7 @@ Answer Arrivals::handle(const request::OfferClaim& r) {
 
 Answer Arrivals::handle(const request::EndArrival& r) {
   if (!own_.arrival.from.is_null() && (r.given_up || !moves_.arrival.offered)) end_arrival();
-  moves_.arrival.query_at = step_.now;
+  moves_.arrival.query_at = now();
   return "OK";
 }
 
@@ -121,9 +134,9 @@ void Arrivals::on_own_slots(const bus::UpdateBody& body) {
   });
   self_->config_epoch = body.config_epoch;
   acceptor_.observe_epoch(CurrentEpoch(body.config_epoch.value));
-  step_.notice(fmt::format("Slots {} are this node's now, in epoch {}", slots.str(), body.config_epoch.value));
+  step_->notice(fmt::format("Slots {} are this node's now, in epoch {}", slots.str(), body.config_epoch.value));
   moves_.remains -= slots;
-  saves_.must_save();
+  files_->must_save();
   end_arrival();
   heartbeats_.broadcast_pong();
 }

@@ -1,15 +1,17 @@
 // generation.h says what a data generation is.
 #include "node/cluster/roles/generations.h"
 
-#include <algorithm>
-
-#include "node/cluster/generation.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/roles/roots.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
 
 namespace guccho::cluster {
 
 // Generations grow with the wall clock too, so that a lost file of ours does not make an old number new.
 DataGeneration Generations::next_generation() const {
-  const auto seconds = static_cast<uint64_t>(std::max<int64_t>(step_.wall.time_since_epoch().count() / 1000, 1));
+  const auto seconds = static_cast<uint64_t>(std::max<int64_t>(step_->wall.time_since_epoch().count() / 1000, 1));
   return DataGeneration(std::max(own_.generation.value + 1, seconds));
 }
 
@@ -17,8 +19,8 @@ DataGeneration Generations::next_generation() const {
 void Generations::on_event(const FilesEnded&) {
   if (!data_.loaded || !self_->is_primary() || own_.held.source != self_->id) return;
   own_.held.generation = own_.generation = next_generation();
-  saves_.own_file = true;
-  step_.changed(Urgency::kNow);
+  files_->save_state_file();
+  step_->changed(Urgency::kNow);
 }
 
 void Generations::on_event(const SyncedFrom& e) {
@@ -35,8 +37,8 @@ void Generations::on_event(const SyncedFrom& e) {
   const HeldData held{.source = e.primary, .generation = known ? primary->generation.generation : DataGeneration()};
   if (held == own_.held) return;
   own_.held = held;
-  saves_.own_file = true;
-  step_.changed(Urgency::kTick);
+  files_->save_state_file();
+  step_->changed(Urgency::kTick);
 }
 
 // Elected, or ordered by an administrator: from now on our data is the shard's truth, whatever we held earlier.
@@ -47,7 +49,7 @@ void Generations::begin_generation_as_primary() {
   own_.held = {.source = self_->id, .generation = own_.generation};
   data_.held_partial = false;
   data_.awaiting = AwaitingTakeover();
-  saves_.own_file = true;
+  files_->save_state_file();
 }
 
 }  // namespace guccho::cluster

@@ -2,9 +2,13 @@
 // back. It ends when the slot can get new keys here.
 #include "node/cluster/roles/leftovers.h"
 
-#include <utility>
-
+#include "node/cluster/files/state_files.h"
 #include "node/cluster/invariant.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/queries/copy.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/move_state.h"
+#include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
 
@@ -13,15 +17,15 @@ void Leftovers::note_ended_move(const SlotSet& slots) {
   if (slots.empty()) return;
   own_.leftovers |= slots;
   moves_.remains |= slots;
-  saves_.note_ended();
+  files_->note_ended_move();
 }
 
 void Leftovers::withdraw_proof(const SlotSet& slots) {
   if (!own_.leftovers.intersects(slots)) return;
   moves_.remains -= slots;
   own_.leftovers -= slots;
-  saves_.own_file = true;
-  step_.changed(Urgency::kNow);
+  files_->save_state_file();
+  step_->changed(Urgency::kNow);
 }
 
 void Leftovers::drop_later(const SlotSet& slots) {
@@ -35,8 +39,8 @@ void Leftovers::drop_keys(const SlotSet& foreign) {
   unproven -= own_.leftovers;
   SlotSet proven = foreign;
   proven -= unproven;
-  if (!proven.empty()) step_.emit(DropKeysInSlots{.slots = proven, .proof = discard::Proof::kEndedMove});
-  if (!unproven.empty()) step_.emit(DropKeysInSlots{.slots = unproven});
+  if (!proven.empty()) step_->emit(DropKeysInSlots{.slots = proven, .proof = discard::Proof::kEndedMove});
+  if (!unproven.empty()) step_->emit(DropKeysInSlots{.slots = unproven});
 }
 
 SlotSet Leftovers::foreign_among(const SlotSet& slots) const {
@@ -70,7 +74,7 @@ void Leftovers::withdraw_stale_proofs() {
 
 // A node that hands its role over deletes nothing first, since a write would cost it a full sync.
 void Leftovers::review() {
-  if (step_.changes.has_topology() || (self_->is_replica() && saves_.own_file)) withdraw_stale_proofs();
+  if (step_->changes.has_topology() || (self_->is_replica() && files_->will_save_state_file())) withdraw_stale_proofs();
   if (self_->is_replica()) moves_.to_drop.reset();
   if (!moves_.to_drop || !copies_.has_settled_data()) return;
   const SlotSet foreign = foreign_among(*moves_.to_drop);

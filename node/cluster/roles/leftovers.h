@@ -1,32 +1,13 @@
 // The keys that a primary holds in slots of other nodes, and the proof that it may delete them.
 #pragma once
 
-#include "node/cluster/effects.h"
-#include "node/cluster/persisted.h"
-#include "node/cluster/queries/copy.h"
-#include "node/cluster/state/local_data.h"
-#include "node/cluster/state/move_state.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/save_requests.h"
-#include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/step_context.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct LeftoversUses {
-  StepContext& step_;
-  SaveRequests& saves_;
-  Node* const self_;
-  const SlotOwners& slots_;
-  OwnRecords& own_;
-  const LocalData& data_;
-  MoveState& moves_;
-  const Copies& copies_;
-};
-
-class Leftovers : private LeftoversUses {
+class Leftovers : Context {
  public:
-  explicit Leftovers(const LeftoversUses& uses) : LeftoversUses(uses) {}
+  using Context::Context;
 
   // The owner of these slots has their keys, since a move has committed or was given up.
   void note_ended_move(const SlotSet& slots);

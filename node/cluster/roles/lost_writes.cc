@@ -7,8 +7,10 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/queries/copy.h"
+#include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/state/node_facts.h"
 #include "node/timelines/comparison.h"
 
@@ -32,7 +34,7 @@ int64_t LostWrites::bytes_missed_while_cut_off(const PrimarySighting& sighting) 
   if (missed == 0 || !has_last_timeline_of(sighting.history, data_.history)) return missed;
   if (data_.linked_until && sighting.at - *data_.linked_until < kHeartbeatInFlight) return 0;
   const bool was_heard_here = sighting.at - self_->primary->heard < config_.node_timeout;
-  if (data_.replication.link_up && was_heard_here && step_.now - sighting.at < kOldestReport) return 0;
+  if (data_.replication.link_up && was_heard_here && now() - sighting.at < kOldestReport) return 0;
   return missed;
 }
 
@@ -70,14 +72,14 @@ bool LostWrites::may_be_outdated(const Node& primary) const {
 
 void LostWrites::note_primary_offset(const Node& sender) {
   if (&sender != self_->primary || data_.replication.link_up || sender.generation.awaiting_takeover) return;
-  if (data_.replication.down_since && step_.now - *data_.replication.down_since < kHeartbeatInFlight) return;
+  if (data_.replication.down_since && now() - *data_.replication.down_since < kHeartbeatInFlight) return;
   if (timelines::compare(sender.told.copy, data_.history).has_common_past()) return;
   data_.primary_reached = std::max(data_.primary_reached, sender.offset);
 }
 
 void LostWrites::record_loss(DataLoss::Kind kind, uint64_t missed_bytes) {
-  own_.loss = {.kind = kind, .at = step_.wall, .missed_bytes = missed_bytes};
-  saves_.own_file = true;
+  own_.loss = {.kind = kind, .at = step_->wall, .missed_bytes = missed_bytes};
+  files_->save_state_file();
 }
 
 void LostWrites::record_loss_by_promotion(const Node& primary) {
@@ -87,7 +89,7 @@ void LostWrites::record_loss_by_promotion(const Node& primary) {
       origin_of(data_.history, primary) == Origin::kForeign && primary.told.copy.last_write > ReplOffset();
   if ((own_.held.source != self_->id || is_foreign) && copies_.holds_nothing_of(primary) &&
       !data_.replication.link_up) {
-    step_.log(LogLevel::kWarning, "DataLost: this replica takes over without a copy of its primary's data.");
+    step_->log(LogLevel::kWarning, "DataLost: this replica takes over without a copy of its primary's data.");
     return record_loss(DataLoss::Kind::kPromotedEmpty);
   }
   const int64_t missed = missed_bytes_of(primary);
@@ -95,9 +97,9 @@ void LostWrites::record_loss_by_promotion(const Node& primary) {
   if (missed == 0 && !never_followed && !may_be_outdated(primary) && !data_.replication.diverged &&
       !roster_checks_.is_non_member() && !own_.outdated)
     return;
-  step_.log(LogLevel::kWarning, fmt::format("DataLost: this replica was not in sync and takes over: it {}.",
-                                            missed == 0 ? "may lack the last writes"
-                                                        : fmt::format("lacks at least {} bytes of writes", missed)));
+  step_->log(LogLevel::kWarning, fmt::format("DataLost: this replica was not in sync and takes over: it {}.",
+                                             missed == 0 ? "may lack the last writes"
+                                                         : fmt::format("lacks at least {} bytes of writes", missed)));
   record_loss(DataLoss::Kind::kPromotedOutOfSync, static_cast<uint64_t>(missed));
 }
 

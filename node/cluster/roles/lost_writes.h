@@ -1,32 +1,14 @@
 // Records that this node serves less than its shard held.
 #pragma once
 
-#include "node/cluster/config.h"
-#include "node/cluster/generation.h"
-#include "node/cluster/persisted.h"
-#include "node/cluster/queries/copy.h"
-#include "node/cluster/queries/roster_checks.h"
+#include "node/cluster/context.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/save_requests.h"
-#include "node/cluster/state/step_context.h"
 
 namespace guccho::cluster {
 
-struct LostWritesUses {
-  const Config& config_;
-  StepContext& step_;
-  SaveRequests& saves_;
-  Node* const self_;
-  OwnRecords& own_;
-  LocalData& data_;
-  const RosterChecks& roster_checks_;
-  const Copies& copies_;
-};
-
-class LostWrites : private LostWritesUses {
+class LostWrites : Context {
  public:
-  explicit LostWrites(const LostWritesUses& uses) : LostWritesUses(uses) {}
+  using Context::Context;
 
   void note_primary_offset(const Node& sender);
   void record_loss(DataLoss::Kind kind, uint64_t missed_bytes = 0);

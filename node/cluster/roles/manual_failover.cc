@@ -3,7 +3,11 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
 
@@ -17,8 +21,8 @@ bool ManualFailovers::has_all_of_primary(ReplOffset offset) const {
 
 void ManualFailovers::begin() {
   end();
-  manual_.until = step_.now + config_.manual_failover_timeout;
-  step_.wake_at(*manual_.until);
+  manual_.until = now() + config_.manual_failover_timeout;
+  step_->wake_at(*manual_.until);
 }
 
 // As the primary. Writes are held back for twice the time, so that a winner's announcement finds none accepted.
@@ -26,9 +30,9 @@ void ManualFailovers::on_manual_start(Node& sender) {
   if (!self_->is_primary() || sender.primary != self_ || data_.awaiting.active || data_.restart.waits) return;
   begin();
   manual_.replica = sender.id;
-  step_.emit(PauseWrites{.until = step_.now + config_.manual_failover_timeout * 2});
-  step_.changed(Urgency::kNow);
-  step_.log(LogLevel::kWarning, fmt::format("Manual failover requested by replica {}.", sender.id.view()));
+  step_->emit(PauseWrites{.until = now() + config_.manual_failover_timeout * 2});
+  step_->changed(Urgency::kNow);
+  step_->log(LogLevel::kWarning, fmt::format("Manual failover requested by replica {}.", sender.id.view()));
 }
 
 // As the replica: the primary's offset is final, but for PINGs in its stream, which it tells of too.
@@ -39,18 +43,18 @@ void ManualFailovers::on_paused_primary(ReplOffset offset) {
     return;
   }
   manual_.primary_offset = offset;
-  step_.notice(fmt::format("Manual failover: the primary has paused its writes at offset {}", offset.value));
+  step_->notice(fmt::format("Manual failover: the primary has paused its writes at offset {}", offset.value));
 }
 
 void ManualFailovers::tick() {
   ManualFailover& m = manual_;
   if (!m.until) return;
-  if (step_.now >= *m.until) {
-    step_.log(LogLevel::kWarning, "Manual failover timed out.");
+  if (now() >= *m.until) {
+    step_->log(LogLevel::kWarning, "Manual failover timed out.");
     end();
     return;
   }
-  step_.wake_at(*m.until);
+  step_->wake_at(*m.until);
   if (self_->is_primary()) {
     // The replica waits for our final offset: tell it as soon as it is known, and again until it acts.
     Node* replica = nodes_.find(m.replica);
@@ -60,10 +64,10 @@ void ManualFailovers::tick() {
   if (m.may_start || !m.primary_offset) return;
   if (has_all_of_primary(*m.primary_offset)) {
     m.may_start = true;
-    step_.notice("Manual failover: this replica has caught up with the paused primary.");
-  } else if (m.catches_up_until && step_.now >= *m.catches_up_until) {
+    step_->notice("Manual failover: this replica has caught up with the paused primary.");
+  } else if (m.catches_up_until && now() >= *m.catches_up_until) {
     m.may_start = true;
-    step_.notice("The primary has paused, and the rest of its stream does not arrive. The failover can start.");
+    step_->notice("The primary has paused, and the rest of its stream does not arrive. The failover can start.");
   }
 }
 
@@ -71,8 +75,8 @@ void ManualFailovers::end() {
   if (!manual_.until) return;
   const bool primary_side = !manual_.replica.is_null();
   manual_ = ManualFailover();
-  if (primary_side) step_.emit(ResumeWrites{});
-  step_.changed(Urgency::kNow);
+  if (primary_side) step_->emit(ResumeWrites{});
+  step_->changed(Urgency::kNow);
 }
 
 }  // namespace guccho::cluster

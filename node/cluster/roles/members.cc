@@ -5,12 +5,18 @@
 // - It acknowledges nothing until a majority has its first roster. That ends the rosters of its predecessor.
 #include "node/cluster/roles/members.h"
 
-#include <algorithm>
-#include <string>
-#include <utility>
-#include <vector>
-
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/health_note.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/queries/shards.h"
+#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/tally.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/roles/roster.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
 
 namespace guccho::cluster {
@@ -36,12 +42,12 @@ void InSyncReplicas::follow_progress(Awaited& a, bool stood_still) {
   const ReplicaProgress* progress = progress_of(a.member);
   if (!a.needs && data_.replication.rule_version >= a.since_version) a.needs = data_.replication.offset;
   if (progress != nullptr) {
-    if (progress->received > a.received || progress->received >= data_.replication.offset) a.progress_at = step_.now;
+    if (progress->received > a.received || progress->received >= data_.replication.offset) a.progress_at = now();
     a.received = std::max(a.received, progress->received);
   }
-  if (stood_still && a.keeps_up) a.progress_at = step_.now;
+  if (stood_still && a.keeps_up) a.progress_at = now();
   a.keeps_up =
-      progress != nullptr && nodes_.find(a.member.node) != nullptr && step_.now - a.progress_at <= config_.node_timeout;
+      progress != nullptr && nodes_.find(a.member.node) != nullptr && now() - a.progress_at <= config_.node_timeout;
 }
 
 bool InSyncReplicas::is_awaited(const NodeId& node) const {
@@ -50,13 +56,13 @@ bool InSyncReplicas::is_awaited(const NodeId& node) const {
 
 void InSyncReplicas::admit_replicas() {
   MemberState& m = members_;
-  if (step_.now - m.marked_at >= kMarkPeriod) {
-    m.marked_at = step_.now;
+  if (now() - m.marked_at >= kMarkPeriod) {
+    m.marked_at = now();
     m.older_mark = std::exchange(m.newer_mark, data_.replication.offset);
   }
   for (const ReplicaProgress& p : data_.replication.replicas) {
     if (is_awaited(p.node) || nodes_.find(p.node) == nullptr || p.received < m.older_mark) continue;
-    m.awaited.push_back({.member = {p.node, p.boot}, .since_version = m.rule.version + 1, .progress_at = step_.now});
+    m.awaited.push_back({.member = {p.node, p.boot}, .since_version = m.rule.version + 1, .progress_at = now()});
   }
 }
 
@@ -70,9 +76,9 @@ std::vector<bus::Roster::Entry> InSyncReplicas::wanted_members() const {
 
 bool InSyncReplicas::gathers_members(const std::vector<bus::Roster::Entry>& members) {
   MemberState& m = members_;
-  if (!service_.state_ok && service_.down_reason == DownReason::kRejoining) m.serves_since = step_.now;
-  if (step_.now >= m.serves_since + kGatherMembers) return false;
-  step_.wake_at(m.serves_since + kGatherMembers);
+  if (!service_.state_ok && service_.down_reason == DownReason::kRejoining) m.serves_since = now();
+  if (now() >= m.serves_since + kGatherMembers) return false;
+  step_->wake_at(m.serves_since + kGatherMembers);
   return std::ranges::any_of(shards_.shard_peers(*self_), [&](const Node* n) {
     return is_reachable(*n) && std::ranges::count(members, n->id, &bus::Roster::Entry::node) == 0;
   });
@@ -88,11 +94,11 @@ bool InSyncReplicas::reaches_majority() {
 bool InSyncReplicas::voters_get_through() {
   Tally heard = voters_.tally();
   for (const Node* n : nodes_) {
-    if (n == self_ || step_.now - n->heard_inbound < config_.node_timeout / 2) heard.add(*n);
+    if (n == self_ || now() - n->heard_inbound < config_.node_timeout / 2) heard.add(*n);
   }
   if (heard.is_majority()) return true;
-  if (step_.now < members_.query_at) return false;
-  members_.query_at = step_.now + timing_.repeat_period(kMarkPeriod);
+  if (now() < members_.query_at) return false;
+  members_.query_at = now() + timing_.repeat_period(kMarkPeriod);
   for (Node* n : nodes_) {
     if (voters_.is_voter(*n)) messenger_.send_claim_message(*n, bus::ClaimBody::Step::kQuery);
   }
@@ -116,9 +122,8 @@ bool InSyncReplicas::ask_judges_about_port() {
 // stays until a judge has reached the port, or until the time for a takeover is over.
 bool InSyncReplicas::has_checked_port() {
   std::optional<Instant>& until = members_.port_check_until;
-  if (!until)
-    until = step_.now + (ask_judges_about_port() ? timing_.probe_timeout() + config_.node_timeout : Millis(0));
-  return step_.now >= *until;
+  if (!until) until = now() + (ask_judges_about_port() ? timing_.probe_timeout() + config_.node_timeout : Millis(0));
+  return now() >= *until;
 }
 
 bool InSyncReplicas::drops_running_replica(const bus::Roster& roster,
@@ -136,7 +141,7 @@ void InSyncReplicas::update_roster() {
   const bool drops = m.proposed && roster != nullptr && drops_running_replica(*roster, members);
   if (!drops) m.port_check_until.reset();
   if (m.proposed && roster != nullptr && roster->members == members) return;
-  if (!saves_.can_save() || (!m.proposed && gathers_members(members)) || !reaches_majority()) return;
+  if (!files_->can_save() || (!m.proposed && gathers_members(members)) || !reaches_majority()) return;
   if (drops && !(has_checked_port() && voters_get_through())) return;
   for (Awaited& a : m.awaited) a.listed |= std::ranges::count(members, a.member) != 0;
   m.proposed = true;
@@ -155,25 +160,24 @@ void InSyncReplicas::take_confirmation() {
   if (m.confirmed_members == members) return;
   std::string names;
   for (const NodeId& id : members) names += " " + id.str();
-  step_.log(members.empty() ? LogLevel::kWarning : LogLevel::kNotice,
-            members.empty()
-                ? "OneCopy: no replica keeps up. This primary has the only current copy, and nobody can be elected."
-                : "Members of this shard:" + names);
+  step_->log(members.empty() ? LogLevel::kWarning : LogLevel::kNotice,
+             members.empty()
+                 ? "OneCopy: no replica keeps up. This primary has the only current copy, and nobody can be elected."
+                 : "Members of this shard:" + names);
   m.confirmed_members = std::move(members);
-  step_.changed(Urgency::kNow);
+  step_->changed(Urgency::kNow);
 }
 
 void InSyncReplicas::lead() {
   MemberState& m = members_;
-  const bool stood_still = step_.now - std::exchange(m.reviewed_at, step_.now) > config_.node_timeout / 2;
+  const bool stood_still = now() - std::exchange(m.reviewed_at, now()) > config_.node_timeout / 2;
   admit_replicas();
   for (Awaited& a : m.awaited) follow_progress(a, stood_still);
   update_roster();
   if (m.proposed) rosters_.pursue_roster();
   take_confirmation();
   m.opened |= m.proposed && rosters_.is_confirmed();
-  if (std::ranges::any_of(m.awaited, [](const Awaited& a) { return !a.needs; }))
-    step_.wake_at(step_.now + kLookAtJoiner);
+  if (std::ranges::any_of(m.awaited, [](const Awaited& a) { return !a.needs; })) step_->wake_at(now() + kLookAtJoiner);
 }
 
 void InSyncReplicas::set_rule(bool active) {
@@ -190,7 +194,7 @@ void InSyncReplicas::set_rule(bool active) {
   if (rule == m.rule) return;
   const bool switched = rule.active != m.rule.active;
   m.rule = std::move(rule);
-  step_.changed(Urgency::kNow);
+  step_->changed(Urgency::kNow);
   // The replicas acknowledge at once only while their primary wants that.
   if (!switched) return;
   for (Node* replica : self_->replicas) heartbeats_.send_ping(*replica);
@@ -202,13 +206,13 @@ void InSyncReplicas::review() {
   const bool active = serves && config_.acknowledge_replica && !shards_.is_lone();
   if (!active && !m.rule.active && acceptor_.rosters().all().empty()) return;
   if (active != m.rule.active) {
-    m = {.rule = m.rule, .serves_since = step_.now, .reviewed_at = step_.now};
+    m = {.rule = m.rule, .serves_since = now(), .reviewed_at = now()};
     rosters_.restart_round();
   }
   if (active) {
     lead();
   } else if (self_->is_primary() && data_.loaded) {
-    if (serves && saves_.can_save() && acceptor_.rosters().binding(self_->id) != nullptr)
+    if (serves && files_->can_save() && acceptor_.rosters().binding(self_->id) != nullptr)
       rosters_.propose_roster(false, {});
     rosters_.pursue_roster();
   }

@@ -3,44 +3,14 @@
 
 #include <vector>
 
-#include "node/cluster/config.h"
-#include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
-#include "node/cluster/queries/bus_timing.h"
-#include "node/cluster/queries/shards.h"
-#include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/roles/roster.h"
-#include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/save_requests.h"
+#include "node/cluster/context.h"
 #include "node/cluster/state/service_state.h"
-#include "node/cluster/state/step_context.h"
 
 namespace guccho::cluster {
 
-struct InSyncReplicasUses {
-  const Config& config_;
-  StepContext& step_;
-  const SaveRequests& saves_;
-  const Membership& nodes_;
-  Node* const self_;
-  const LocalData& data_;
-  MemberState& members_;
-  const ServiceState& service_;
-  const Acceptor& acceptor_;
-  const Voters& voters_;
-  const BusTiming& timing_;
-  const Shards& shards_;
-  Messenger& messenger_;
-  Heartbeats& heartbeats_;
-  Rosters& rosters_;
-};
-
-class InSyncReplicas : private InSyncReplicasUses {
+class InSyncReplicas : Context {
  public:
-  explicit InSyncReplicas(const InSyncReplicasUses& uses) : InSyncReplicasUses(uses) {}
+  using Context::Context;
 
   // After each event.
   void review();

@@ -2,13 +2,16 @@
 // has neither heard of the move nor logged its epoch, has probably returned from a snapshot of its volume.
 #include "node/cluster/roles/outdated_copy.h"
 
-#include <algorithm>
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
 
 void OutdatedCopy::note(ConfigEpoch epoch) {
   own_.outdated = std::max(epoch, own_.outdated.value_or(epoch));
-  saves_.own_file = true;
+  files_->save_state_file();
 }
 
 void OutdatedCopy::note_gained_slots(ConfigEpoch epoch) {
@@ -17,7 +20,7 @@ void OutdatedCopy::note_gained_slots(ConfigEpoch epoch) {
 }
 
 void OutdatedCopy::end() {
-  saves_.own_file |= own_.outdated.has_value();
+  if (own_.outdated.has_value()) files_->save_state_file();
   own_.outdated.reset();
 }
 

@@ -1,25 +1,13 @@
 // Remembers that another node of this shard has a better copy, so that this one does not serve meanwhile.
 #pragma once
 
-#include "node/cluster/persisted.h"
-#include "node/cluster/state/local_data.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/save_requests.h"
-#include "node/cluster/state/service_state.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct OutdatedCopyUses {
-  SaveRequests& saves_;
-  Node* const self_;
-  OwnRecords& own_;
-  const LocalData& data_;
-  const ServiceState& service_;
-};
-
-class OutdatedCopy : private OutdatedCopyUses {
+class OutdatedCopy : Context {
  public:
-  explicit OutdatedCopy(const OutdatedCopyUses& uses) : OutdatedCopyUses(uses) {}
+  using Context::Context;
 
   // The shard has reached this epoch, and has writes that this copy lacks.
   void note(ConfigEpoch epoch);

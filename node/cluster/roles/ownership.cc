@@ -3,12 +3,21 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <memory>
-#include <utility>
-#include <vector>
-
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/queries/shards.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/roles/arrival.h"
+#include "node/cluster/roles/leftovers.h"
+#include "node/cluster/roles/outdated_copy.h"
+#include "node/cluster/roles/restart_check.h"
+#include "node/cluster/roles/role_changes.h"
+#include "node/cluster/roles/shard_moves.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/move_state.h"
 #include "node/cluster/state/node_facts.h"
+#include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
 namespace {
@@ -33,7 +42,7 @@ Millis Ownership::unclaimed_delay() const {
 bool Ownership::free_to_claim(Slot s, ConfigEpoch epoch) const {
   const auto it = slots_.unclaimed().find(s.value);
   if (it == slots_.unclaimed().end()) return false;
-  return epoch > it->second.claimed_in || step_.now - it->second.since > unclaimed_delay();
+  return epoch > it->second.claimed_in || now() - it->second.since > unclaimed_delay();
 }
 
 // What the owner says about its own slots is the truth about them: what it does not claim, it gave up (to a claim that
@@ -43,7 +52,7 @@ bool Ownership::free_to_claim(Slot s, ConfigEpoch epoch) const {
 // in the newest epoch: older heartbeats may come late.
 void Ownership::note_unclaimed(Node& owner, ConfigEpoch epoch, const SlotSet& claimed) {
   if (epoch != owner.config_epoch) return;
-  const SlotOwners::Unclaimed note{.since = step_.now, .claimed_in = std::exchange(owner.slots_epoch, epoch)};
+  const SlotOwners::Unclaimed note{.since = now(), .claimed_in = std::exchange(owner.slots_epoch, epoch)};
   slots_.note_claimed(owner, claimed);
   const auto known = slots_.of(owner);
   if (known == nullptr) return;
@@ -51,8 +60,8 @@ void Ownership::note_unclaimed(Node& owner, ConfigEpoch epoch, const SlotSet& cl
   given_up -= claimed;
   given_up.for_each([&](Slot s) {
     if (moves_.importing.contains(s.value) || !slots_.note_unclaimed(s, note)) return;
-    step_.log(LogLevel::kVerbose,
-              fmt::format("Slot {} is not claimed by its owner {} any more", s.value, owner.id.view()));
+    step_->log(LogLevel::kVerbose,
+               fmt::format("Slot {} is not claimed by its owner {} any more", s.value, owner.id.view()));
   });
 }
 
@@ -94,13 +103,13 @@ void Ownership::rebind(Node& claimant, ConfigEpoch epoch, const SlotSet& claimed
       ++lost;
       lost_by_shard.insert(s);
       // What was on its way is on the new owner's disk, which outweighs ours.
-      if (!expected) saves_.save_now();
+      if (!expected) files_->save_now();
     }
     // It may have told its primary's epoch as a replica, and that must lend no weight to a late claim of its own.
     if (!claimant.owns_slots()) claimant.config_epoch = epoch;
     slots_.assign(s, claimant);
-    if (epoch < claimant.slots_epoch) slots_.note_unclaimed(s, {step_.now, epoch});  // a late message
-    saves_.learned();
+    if (epoch < claimant.slots_epoch) slots_.note_unclaimed(s, {now(), epoch});  // a late message
+    files_->note_news();
   });
   if (!lost_slots.empty()) roles_.note_lost_slots();
   for (const NodeId& old : replaced) move_news_.replace_in_moves(old, claimant.id);
@@ -127,14 +136,14 @@ void Ownership::rebind(Node& claimant, ConfigEpoch epoch, const SlotSet& claimed
     if (!follows_next) moves_.of_primary.taken |= lost_by_shard;
   }
   if (follows_next) {
-    step_.log(LogLevel::kWarning,
-              fmt::format("This shard's last slot is gone: becoming a replica of {}", next->id.view()));
+    step_->log(LogLevel::kWarning,
+               fmt::format("This shard's last slot is gone: becoming a replica of {}", next->id.view()));
     if (takes_from_others && next == &claimant && moved.empty()) outdated_copy_.note_gained_slots(epoch);
     roles_.follow(*next, "it took over our slots with a newer epoch");
   } else if (!lost_slots.empty() && claimant.shard_id == self_->shard_id) {
     // A successor has probably given the other slots away. This node may have to replace it before the next sync.
     moves_.spare |= lost_slots;
-    moves_.spare_until = step_.now + kUnownedAfter;
+    moves_.spare_until = now() + kUnownedAfter;
   } else if (!lost_slots.empty()) {
     leftovers_.drop_keys(lost_slots);
   }
@@ -149,8 +158,8 @@ void Ownership::correct_old_claims(Node& sender, const bus::Header& h) {
     if (slots_.is_unclaimed(s)) return;
     if (std::find(told.begin(), told.end(), owner) != told.end()) return;
     told.push_back(owner);
-    step_.log(LogLevel::kVerbose, fmt::format("Node {} has an outdated claim: telling it that {} is the owner",
-                                              sender.id.view(), owner->id.view()));
+    step_->log(LogLevel::kVerbose, fmt::format("Node {} has an outdated claim: telling it that {} is the owner",
+                                               sender.id.view(), owner->id.view()));
     messenger_.send_update(sender, *owner);
   });
 }
@@ -163,7 +172,7 @@ bool Ownership::has_exactly(const Node& n, const SlotSet& slots) const {
 bool Ownership::has_silent_primary() const {
   return std::ranges::any_of(nodes_, [&](const Node* n) {
     return n != self_ && n->is_primary() && !n->in_handshake() &&
-           (!n->link_open || n->has(bus::kFlagPfail | bus::kFlagFail) || step_.now - n->heard > config_.node_timeout);
+           (!n->link_open || n->has(bus::kFlagPfail | bus::kFlagFail) || now() - n->heard > config_.node_timeout);
   });
 }
 
@@ -171,7 +180,7 @@ void Ownership::on_role_claim(Node& sender, const bus::Header& h) {
   if (!h.primary) {
     if (!sender.is_primary()) {
       nodes_.make_primary(sender);
-      saves_.learned();
+      files_->note_news();
     }
     return;
   }
@@ -186,14 +195,14 @@ void Ownership::on_role_claim(Node& sender, const bus::Header& h) {
       if (r == self_) continue;
       nodes_.set_primary_of(*r, nullptr);
       if (r->shard_id.is_null()) r->shard_id = sender.shard_id;  // it was not heard since our start
-      saves_.own_file |= r->shard_id == own_.shard_id;
+      if (r->shard_id == own_.shard_id) files_->save_state_file();
     }
-    saves_.learned();
+    files_->note_news();
   }
   Node* primary = nodes_.find(*h.primary);
   if (primary != nullptr && primary != &sender && sender.primary != primary) {
     nodes_.set_primary_of(sender, primary);
-    saves_.learned();
+    files_->note_news();
   }
 }
 
@@ -242,7 +251,7 @@ void Ownership::on_update(const bus::UpdateBody& body) {
   }
   if (n->is_replica()) nodes_.make_primary(*n);
   n->config_epoch = body.config_epoch;
-  saves_.learned();
+  files_->note_news();
   if (body.slots != nullptr) rebind(*n, body.config_epoch, *body.slots);
   note_unclaimed(*n, body.config_epoch, body.slots != nullptr ? *body.slots : SlotSet());
 }
@@ -252,11 +261,12 @@ void Ownership::on_event(const DatasetLoaded& e) {
   if (!self_->is_primary()) return;
   const SlotSet unproven = leftovers_.unproven_among(leftovers_.foreign_among(e.non_empty));
   if (unproven.empty()) return;
-  step_.log(LogLevel::kWarning, fmt::format("The files have keys of {} slots that this node does not own. It sets them "
-                                            "aside once all primaries have answered.",
-                                            unproven.size()));
+  step_->log(LogLevel::kWarning,
+             fmt::format("The files have keys of {} slots that this node does not own. It sets them "
+                         "aside once all primaries have answered.",
+                         unproven.size()));
   moves_.spare |= unproven;
-  moves_.spare_until = step_.now + kUnownedAfter;
+  moves_.spare_until = now() + kUnownedAfter;
 }
 
 // If no primary claims this node's other slots, an administrator has divided the shard, and the keys are useless here.
@@ -264,8 +274,8 @@ void Ownership::review_spare_keys() {
   MoveState& m = moves_;
   if (m.spare.empty()) return;
   if (self_->is_replica()) return m.spare.clear();
-  if (has_silent_primary()) m.spare_until = step_.now + kUnownedAfter;
-  if (step_.now < m.spare_until + 2 * unclaimed_delay()) return;
+  if (has_silent_primary()) m.spare_until = now() + kUnownedAfter;
+  if (now() < m.spare_until + 2 * unclaimed_delay()) return;
   leftovers_.drop_keys(leftovers_.foreign_among(std::exchange(m.spare, {})));
 }
 
@@ -277,15 +287,15 @@ void Ownership::release_unclaimed() {
   SlotSet released;
   const Micros limit = std::max<Micros>(kUnownedAfter, 2 * unclaimed_delay());
   for (const auto& [s, note] : slots_.unclaimed()) {
-    if (step_.now - note.since > limit) released.insert(Slot(s));
+    if (now() - note.since > limit) released.insert(Slot(s));
   }
   if (released.empty()) return;
-  step_.log(LogLevel::kWarning,
-            fmt::format("SlotsUnclaimed: no node claims slots {}: they have no owner now. Give them to "
-                        "one with CLUSTER ADDSLOTS or redis-cli --cluster fix.",
-                        released.str()));
+  step_->log(LogLevel::kWarning,
+             fmt::format("SlotsUnclaimed: no node claims slots {}: they have no owner now. Give them to "
+                         "one with CLUSTER ADDSLOTS or redis-cli --cluster fix.",
+                         released.str()));
   released.for_each([&](Slot s) { slots_.unassign(s); });
-  saves_.save_now();
+  files_->save_now();
 }
 
 void Ownership::learn_owners(const bus::Ledger& ledger) {

@@ -1,49 +1,13 @@
 // Takes in what peers say about the owners of slots.
 #pragma once
 
-#include "node/cluster/config.h"
-#include "node/cluster/messages/messenger.h"
-#include "node/cluster/persisted.h"
-#include "node/cluster/queries/shards.h"
-#include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/roles/arrival.h"
-#include "node/cluster/roles/leftovers.h"
-#include "node/cluster/roles/outdated_copy.h"
-#include "node/cluster/roles/restart_check.h"
-#include "node/cluster/roles/role_changes.h"
-#include "node/cluster/roles/shard_moves.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/move_state.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/save_requests.h"
-#include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/step_context.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct OwnershipUses {
-  const Config& config_;
-  StepContext& step_;
-  SaveRequests& saves_;
-  Membership& nodes_;
-  Node* const self_;
-  SlotOwners& slots_;
-  const OwnRecords& own_;
-  MoveState& moves_;
-  Acceptor& acceptor_;
-  const Shards& shards_;
-  Messenger& messenger_;
-  Leftovers& leftovers_;
-  OutdatedCopy& outdated_copy_;
-  MoveNews& move_news_;
-  RoleChanges& roles_;
-  RestartChecks& restart_checks_;
-  Arrivals& arrivals_;
-};
-
-class Ownership : private OwnershipUses {
+class Ownership : Context {
  public:
-  explicit Ownership(const OwnershipUses& uses) : OwnershipUses(uses) {}
+  using Context::Context;
 
   void on_role_claim(Node& sender, const bus::Header& h);
   void on_slot_claims(Node& sender, const bus::Header& h);

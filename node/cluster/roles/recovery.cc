@@ -8,13 +8,24 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <compare>
-#include <string>
 #include <tuple>
 
-#include "node/cluster/generation.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/queries/copy.h"
+#include "node/cluster/queries/roster_checks.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/roles/generations.h"
+#include "node/cluster/roles/lost_writes.h"
+#include "node/cluster/roles/outdated_copy.h"
+#include "node/cluster/roles/role_changes.h"
+#include "node/cluster/roles/roster.h"
+#include "node/cluster/state/candidacy.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
+#include "node/cluster/state/service_state.h"
 #include "node/timelines/comparison.h"
 
 namespace guccho::cluster {
@@ -133,21 +144,21 @@ void Recovery::record_loss_by_restart(bool older_copy) {
 }
 
 void Recovery::serve_what_we_have(const std::string& why, bool loss_accepted) {
-  step_.log(LogLevel::kWarning, why);
+  step_->log(LogLevel::kWarning, why);
   record_loss_by_restart(data_.awaiting.bounded);
   outdated_copy_.end();
   data_.awaiting = AwaitingTakeover();
   data_.shard_made_up = false;
   if (loss_accepted) own_.loss_accepted = true;
   own_.held = {.source = self_->id, .generation = own_.generation};
-  saves_.must_save_own();
-  step_.changed(Urgency::kNow);
+  files_->must_save_state_file();
+  step_->changed(Urgency::kNow);
 }
 
 void Recovery::name_candidate(Node& candidate) {
   data_.awaiting.candidate = candidate.id;
-  data_.awaiting.asked_at = step_.now;
-  step_.notice(
+  data_.awaiting.asked_at = now();
+  step_->notice(
       fmt::format("This primary was restarted without its data: asking replica {} (generation {}, offset {}) to "
                   "take over.",
                   candidate.id.view(), candidate.generation.held_generation.value, candidate.offset.value));
@@ -176,7 +187,7 @@ bool Recovery::turn_to_members() {
     if (is_ready && n->link_open && !n->failed() && better(*n, best)) best = n;
   }
   a.no_member_left = !pending && (rosters_.is_confirmed() || !self_->owns_slots());
-  if (best != nullptr && (a.candidate.is_null() || step_.now - a.asked_at >= kAskCandidateAgain)) name_candidate(*best);
+  if (best != nullptr && (a.candidate.is_null() || now() - a.asked_at >= kAskCandidateAgain)) name_candidate(*best);
   return !a.no_member_left;
 }
 
@@ -193,7 +204,7 @@ void Recovery::load_as_primary(const DatasetLoaded& e) {
   own_.generation = generations_.next_generation();
   // An accepted loss stays accepted, since a replica may not have synced yet.
   own_.loss_accepted &= !lost;
-  saves_.must_save_own();
+  files_->must_save_state_file();
   if (!lost) {
     own_.held = {.source = self_->id, .generation = own_.generation};
     begin_restart_check();
@@ -213,13 +224,13 @@ void Recovery::load_as_primary(const DatasetLoaded& e) {
                                     .outdated = e.outdated,
                                     .offset = e.offset,
                                     .files = e.history,
-                                    .since = step_.now};
-  step_.log(LogLevel::kWarning,
-            fmt::format("This primary was restarted {}. It serves nothing until its replicas have said "
-                        "what they hold.",
-                        !known       ? "and does not know which data it held"
-                        : older_copy ? "from files that may lack its last writes"
-                                     : "without the data it held"));
+                                    .since = now()};
+  step_->log(LogLevel::kWarning,
+             fmt::format("This primary was restarted {}. It serves nothing until its replicas have said "
+                         "what they hold.",
+                         !known       ? "and does not know which data it held"
+                         : older_copy ? "from files that may lack its last writes"
+                                      : "without the data it held"));
 }
 
 void Recovery::on_event(const DatasetLoaded& e) {
@@ -227,64 +238,60 @@ void Recovery::on_event(const DatasetLoaded& e) {
   data_.history = e.history;
   data_.non_empty = e.non_empty;
   data_.replication.offset = e.offset;
-  step_.changed(Urgency::kNow);
+  step_->changed(Urgency::kNow);
   if (self_->is_primary()) {
     load_as_primary(e);
     return;
   }
   if (e.outcome == DatasetLoaded::Outcome::kNothing && own_.held != HeldData()) {
     own_.held = {};
-    saves_.own_file = true;
+    files_->save_state_file();
   }
   // Data whose origin was not written before we stopped: of which generation is unknown, so our primary may ask for it.
   // Files without keys are no such data: they may be older than the first sync.
   if (e.outcome != DatasetLoaded::Outcome::kNothing && !e.non_empty.empty() && own_.held.source.is_null() &&
       self_->primary != nullptr) {
     own_.held = {.source = self_->primary->id, .generation = DataGeneration()};
-    saves_.own_file = true;
+    files_->save_state_file();
   }
   // Whatever was loaded, the primary may have gone on without us.
   data_.held_partial = e.outcome != DatasetLoaded::Outcome::kNothing;
   if (self_->primary != nullptr) {
-    step_.emit(SetReplicaOf{.primary = self_->primary->id, .reason = "as before the restart"});
+    step_->emit(SetReplicaOf{.primary = self_->primary->id, .reason = "as before the restart"});
     if (self_->primary->version.knows_histories()) heartbeats_.send_ping(*self_->primary);
   }
 }
 
 void Recovery::await_better_copy(const TimelineHistory& files) {
-  step_.mark(Mark::kFilesOutdated);
+  step_->mark(Mark::kFilesOutdated);
   outdated_copy_.note(self_->config_epoch);
   own_.base = own_.generation;
   own_.held = {};
-  saves_.must_save_own();
-  step_.changed(Urgency::kNow);
-  data_.awaiting = {.active = true,
-                    .bounded = true,
-                    .offset = files.end,
-                    .files = files,
-                    .since = step_.now,
-                    .has_complete_files = true};
+  files_->must_save_state_file();
+  step_->changed(Urgency::kNow);
+  data_.awaiting = {
+      .active = true, .bounded = true, .offset = files.end, .files = files, .since = now(), .has_complete_files = true};
   tick();
 }
 
 void Recovery::tick() {
   AwaitingTakeover& a = data_.awaiting;
-  if (service_.twin.is_duplicate) a.since = step_.now;  // the replicas answer another process
+  if (service_.twin.is_duplicate) a.since = now();  // the replicas answer another process
   if (!a.active || service_.twin.is_duplicate || turn_to_members()) return;
   const Holders holders = look_for_holders();
   if (holders.best != nullptr) {
-    if (!a.first_holder_heard) a.first_holder_heard = step_.now;
+    if (!a.first_holder_heard) a.first_holder_heard = now();
     const Millis others = holders.expected ? std::max(kHearOthers, config_.node_timeout) : kHearOthers;
     const Micros wait = holders.best->generation.held_partial ? config_.node_timeout * kBoundedWait : others;
-    const bool heard_enough = (!holders.unheard && !holders.unreachable) || step_.now - *a.first_holder_heard >= wait;
-    const bool ask = a.candidate.is_null() ? heard_enough : step_.now - a.asked_at >= kAskCandidateAgain;
+    const bool heard_enough = (!holders.unheard && !holders.unreachable) || now() - *a.first_holder_heard >= wait;
+    const bool ask = a.candidate.is_null() ? heard_enough : now() - a.asked_at >= kAskCandidateAgain;
     if (ask) name_candidate(*holders.best);
-    step_.wake_at(*a.first_holder_heard + wait);
+    step_->wake_at(*a.first_holder_heard + wait);
     return;
   }
   // Outdated files may not know the shard's replicas, but those would have called by then.
   const int timeouts = own_.outdated && self_->replicas.empty() ? 1 : kBoundedWait;
-  const bool time_is_up = step_.now - a.since > config_.node_timeout * timeouts;
+  const bool time_is_up = now() - a.since > config_.node_timeout * timeouts;
   if (own_.outdated && (holders.own_unheard || holders.unreachable)) return;
   if (!holders.unheard && !holders.unreachable) {
     // Replicas with less than our older copy may replace what they have by it.
@@ -309,11 +316,11 @@ void Recovery::on_generation(Node& sender) {
   // We synced before we knew what the primary's data is called.
   if (self_->primary == &sender && held.source == sender.id && held.generation.value == 0 && !g.awaiting_takeover) {
     held.generation = g.generation;
-    saves_.own_file = true;
+    files_->save_state_file();
   }
   if (self_->primary != &sender) return;
   if (!g.awaiting_takeover || g.candidate != self_->id) {
-    if (manual_.until) manual_.until = std::min<Instant>(*manual_.until, step_.now + config_.manual_failover_timeout);
+    if (manual_.until) manual_.until = std::min<Instant>(*manual_.until, now() + config_.manual_failover_timeout);
     return;
   }
   if (!data_.loaded) return;  // until then `held` is what the last run held
@@ -324,12 +331,12 @@ void Recovery::on_generation(Node& sender) {
   if (!has_its_data && !roster_checks_.is_member()) return;
   if (manual_.until && manual_.accepts_loss == g.names_non_member) {
     // The primary serves nothing meanwhile, so the election may take as long as slow disks need.
-    if (manual_.may_start) manual_.until = step_.now + std::max(config_.manual_failover_timeout, election_.deadline());
+    if (manual_.may_start) manual_.until = now() + std::max(config_.manual_failover_timeout, election_.deadline());
     return;
   }
-  step_.notice(fmt::format("Primary {} lost its data and asks us to take over.", sender.id.view()));
+  step_->notice(fmt::format("Primary {} lost its data and asks us to take over.", sender.id.view()));
   election_.cancel();
-  manual_ = ManualFailover{.until = step_.now + config_.manual_failover_timeout, .may_start = true};
+  manual_ = ManualFailover{.until = now() + config_.manual_failover_timeout, .may_start = true};
   manual_.accepts_loss = g.names_non_member;
 }
 
@@ -343,7 +350,7 @@ Answer Recovery::accept_loss() {
 
 void Recovery::begin_restart_check() {
   if (!self_->owns_slots() || nodes_.size() == 1 || !data_.history.is_known()) return;
-  data_.restart = {.files = data_.history, .since = step_.now, .waits = true};
+  data_.restart = {.files = data_.history, .since = now(), .waits = true};
 }
 
 }  // namespace guccho::cluster

@@ -3,53 +3,13 @@
 
 #include <string>
 
-#include "node/cluster/config.h"
-#include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/persisted.h"
-#include "node/cluster/queries/copy.h"
-#include "node/cluster/queries/roster_checks.h"
-#include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/refusal.h"
-#include "node/cluster/roles/generations.h"
-#include "node/cluster/roles/lost_writes.h"
-#include "node/cluster/roles/outdated_copy.h"
-#include "node/cluster/roles/role_changes.h"
-#include "node/cluster/roles/roster.h"
-#include "node/cluster/state/candidacy.h"
-#include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/save_requests.h"
-#include "node/cluster/state/service_state.h"
-#include "node/cluster/state/step_context.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct RecoveryUses {
-  const Config& config_;
-  StepContext& step_;
-  SaveRequests& saves_;
-  const Membership& nodes_;
-  Node* const self_;
-  OwnRecords& own_;
-  LocalData& data_;
-  Candidacy& election_;
-  ManualFailover& manual_;
-  ServiceState& service_;
-  Acceptor& acceptor_;
-  const RosterChecks& roster_checks_;
-  const Copies& copies_;
-  Heartbeats& heartbeats_;
-  LostWrites& lost_writes_;
-  OutdatedCopy& outdated_copy_;
-  const Generations& generations_;
-  RoleChanges& roles_;
-  const Rosters& rosters_;
-};
-
-class Recovery : private RecoveryUses {
+class Recovery : Context {
  public:
-  explicit Recovery(const RecoveryUses& uses) : RecoveryUses(uses) {}
+  using Context::Context;
 
   void load_as_primary(const DatasetLoaded& e);
   void on_event(const DatasetLoaded& e);

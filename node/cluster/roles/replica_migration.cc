@@ -3,7 +3,11 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/roles/role_changes.h"
+#include "node/cluster/roles/roots.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
 namespace {
@@ -28,7 +32,7 @@ void ReplicaMigration::track_orphans() {
     if (!is_orphan(*n)) {
       n->orphaned_since.reset();
     } else if (!n->orphaned_since) {
-      n->orphaned_since = step_.now;
+      n->orphaned_since = now();
     }
   }
 }
@@ -43,7 +47,7 @@ void ReplicaMigration::migrate_to_orphan() {
   for (Node* n : nodes_) {
     if (!n->is_primary()) continue;
     most = std::max(most, working_replicas(*n));
-    if (target == nullptr && n->orphaned_since && step_.now - *n->orphaned_since > kMigrationDelay) target = n;
+    if (target == nullptr && n->orphaned_since && now() - *n->orphaned_since > kMigrationDelay) target = n;
   }
   // Only from the primaries with the most replicas, and of those replicas only the one with the smallest name moves.
   if (target == nullptr || most < 2) return;
@@ -55,16 +59,16 @@ void ReplicaMigration::migrate_to_orphan() {
     }
   }
   if (mover != self_) return;
-  step_.notice(fmt::format("Following the primary {}, which has no working replica", target->id.view()));
+  step_->notice(fmt::format("Following the primary {}, which has no working replica", target->id.view()));
   roots_.release_redundant_copy();
   roles_.follow(*target, "it has no working replica");
 }
 
 void ReplicaMigration::look_for_orphans() {
-  if (!self_->is_replica() || (looked_at_ && step_.now - *looked_at_ < nodes_.pace())) return;
-  looked_at_ = step_.now;
+  if (!self_->is_replica() || (looked_at_ && now() - *looked_at_ < nodes_.pace())) return;
+  looked_at_ = now();
   track_orphans();
-  if (saves_.can_save()) migrate_to_orphan();
+  if (files_->can_save()) migrate_to_orphan();
 }
 
 }  // namespace guccho::cluster

@@ -3,32 +3,13 @@
 
 #include <optional>
 
-#include "node/cluster/config.h"
-#include "node/cluster/roles/role_changes.h"
-#include "node/cluster/roles/roots.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/save_requests.h"
-#include "node/cluster/state/service_state.h"
-#include "node/cluster/state/step_context.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct ReplicaMigrationUses {
-  const Config& config_;
-  StepContext& step_;
-  const SaveRequests& saves_;
-  const Membership& nodes_;
-  Node* const self_;
-  const ManualFailover& manual_;
-  const ServiceState& service_;
-  Roots& roots_;
-  RoleChanges& roles_;
-};
-
-class ReplicaMigration : private ReplicaMigrationUses {
+class ReplicaMigration : Context {
  public:
-  explicit ReplicaMigration(const ReplicaMigrationUses& uses) : ReplicaMigrationUses(uses) {}
+  using Context::Context;
 
   void look_for_orphans();
 

@@ -4,11 +4,20 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <utility>
-
-#include "node/cluster/generation.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/roles/lost_writes.h"
+#include "node/cluster/roles/manual_failover.h"
+#include "node/cluster/roles/outdated_copy.h"
+#include "node/cluster/roles/recovery.h"
+#include "node/cluster/state/candidacy.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
+#include "node/cluster/state/service_state.h"
+#include "node/cluster/state/slot_owners.h"
 #include "node/timelines/comparison.h"
 
 namespace guccho::cluster {
@@ -43,18 +52,18 @@ bool RestartChecks::beats_files(const Node& replica) const {
 // The first heartbeat of a process has no history, since it does not know yet what its peer runs.
 bool RestartChecks::is_about_to_answer(const Node& replica) const {
   return replica.version.knows_histories() && replica.told_at == Instant() &&
-         step_.now - replica.heard < config_.node_timeout;
+         now() - replica.heard < config_.node_timeout;
 }
 
 // The replica was silent at the start. Its full sync sets the missing writes aside.
 void RestartChecks::report_late_answer(const Node& replica) {
   const auto bytes = static_cast<uint64_t>(timelines::bytes_only_in(replica.told.copy, data_.restart.files));
-  step_.log(LogLevel::kWarning,
-            fmt::format("DataLost: the files of this primary lacked {} bytes of writes that replica {} has.", bytes,
-                        replica.id.view()));
+  step_->log(LogLevel::kWarning,
+             fmt::format("DataLost: the files of this primary lacked {} bytes of writes that replica {} has.", bytes,
+                         replica.id.view()));
   lost_writes_.record_loss(DataLoss::Kind::kRestartedFromFiles, bytes);
   data_.restart = {};
-  step_.changed(Urgency::kNow);
+  step_->changed(Urgency::kNow);
 }
 
 // The source of a move may have a greater epoch by now, but it does not claim the moved slots any more.
@@ -64,7 +73,7 @@ bool RestartChecks::has_newer_owner(Slot slot, ConfigEpoch epoch) const {
 }
 
 void RestartChecks::set_waiting(bool waits) {
-  if (std::exchange(data_.restart.waits, waits) != waits) step_.changed(Urgency::kNow);
+  if (std::exchange(data_.restart.waits, waits) != waits) step_->changed(Urgency::kNow);
 }
 
 // An epoch is on disk before any peer hears of it, so these files are older than the election. The node takes the role
@@ -76,10 +85,10 @@ void RestartChecks::resume_forgotten_role(const bus::UpdateBody& told) {
   bool is_outdated = false;
   told.slots->for_each([&](Slot s) { is_outdated |= has_newer_owner(s, told.config_epoch); });
   if (is_outdated) return;
-  step_.mark(Mark::kRoleResumed);
-  step_.log(LogLevel::kWarning,
-            fmt::format("FilesOutdated: this node became a primary in epoch {}, and its files are older.",
-                        told.config_epoch.value));
+  step_->mark(Mark::kRoleResumed);
+  step_->log(LogLevel::kWarning,
+             fmt::format("FilesOutdated: this node became a primary in epoch {}, and its files are older.",
+                         told.config_epoch.value));
   if (self_->primary != nullptr) self_->root = self_->primary->root;
   nodes_.make_primary(*self_);
   self_->config_epoch = told.config_epoch;
@@ -87,7 +96,7 @@ void RestartChecks::resume_forgotten_role(const bus::UpdateBody& told) {
   told.slots->for_each([&](Slot s) { slots_.assign(s, *self_); });
   election_.cancel();
   manual_failovers_.end();
-  saves_.must_save();
+  files_->must_save();
   const bool has_copy = !own_.held.source.is_null();
   outdated_copy_.note(told.config_epoch);
   recovery_.load_as_primary({.outcome = has_copy ? DatasetLoaded::Outcome::kPartial : DatasetLoaded::Outcome::kNothing,
@@ -96,15 +105,15 @@ void RestartChecks::resume_forgotten_role(const bus::UpdateBody& told) {
                              .outdated = true,
                              .history = data_.history});
   data_.held_partial = false;
-  step_.emit(PromoteSelf{.reason = "its peers list it as a primary"});
+  step_->emit(PromoteSelf{.reason = "its peers list it as a primary"});
   heartbeats_.broadcast_pong();
 }
 
 // The replica that takes over must find its primary with all of the shard's slots.
 void RestartChecks::resume_forgotten_slots(const bus::UpdateBody& told) {
   if (service_.served_until || told.slots == nullptr || told.slots->empty()) return;
-  step_.log(LogLevel::kWarning, fmt::format("FilesOutdated: this node has reached epoch {}, and its files are older.",
-                                            told.config_epoch.value));
+  step_->log(LogLevel::kWarning, fmt::format("FilesOutdated: this node has reached epoch {}, and its files are older.",
+                                             told.config_epoch.value));
   told.slots->for_each([&](Slot s) {
     if (!has_newer_owner(s, told.config_epoch)) slots_.assign(s, *self_);
   });
@@ -114,7 +123,7 @@ void RestartChecks::resume_forgotten_slots(const bus::UpdateBody& told) {
   });
   self_->config_epoch = told.config_epoch;
   acceptor_.observe_epoch(CurrentEpoch(told.config_epoch.value));
-  saves_.must_save();
+  files_->must_save();
   outdated_copy_.note(told.config_epoch);
   if (data_.loaded && !data_.awaiting.active) {
     const TimelineHistory files = std::exchange(data_.restart, {}).files;
@@ -131,28 +140,28 @@ void RestartChecks::review() {
     data_.restart = {};
     return;
   }
-  if (service_.twin.is_duplicate) data_.restart.since = step_.now;
+  if (service_.twin.is_duplicate) data_.restart.since = now();
   const Instant deadline = data_.restart.since + config_.node_timeout;
   bool waits = false;
   for (const Node* replica : self_->replicas) {
     if (service_.served_until) {
       if (!replica->told.is_loading && continues_files(*replica)) return report_late_answer(*replica);
     } else if (!beats_files(*replica)) {
-      waits |= !has_answered(*replica) && (step_.now < deadline || is_about_to_answer(*replica));
+      waits |= !has_answered(*replica) && (now() < deadline || is_about_to_answer(*replica));
     } else if (replica->told.is_loading) {
-      waits |= step_.now - replica->heard < config_.node_timeout;
+      waits |= now() - replica->heard < config_.node_timeout;
     } else {
       set_waiting(false);
-      step_.log(LogLevel::kWarning,
-                fmt::format("FilesOutdated: replica {} has writes that the files of this primary lack. This "
-                            "primary serves nothing, and hands its role over.",
-                            replica->id.view()));
+      step_->log(LogLevel::kWarning,
+                 fmt::format("FilesOutdated: replica {} has writes that the files of this primary lack. This "
+                             "primary serves nothing, and hands its role over.",
+                             replica->id.view()));
       // The node's own history may have grown meanwhile, by the deletion of keys whose slots it has lost.
       return recovery_.await_better_copy(std::exchange(data_.restart, {}).files);
     }
   }
   set_waiting(waits);
-  if (waits) step_.wake_at(deadline);
+  if (waits) step_->wake_at(deadline);
 }
 
 }  // namespace guccho::cluster

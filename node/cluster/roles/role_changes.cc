@@ -3,8 +3,24 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <string>
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/queries/copy.h"
+#include "node/cluster/queries/roster_checks.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/roles/generations.h"
+#include "node/cluster/roles/lost_writes.h"
+#include "node/cluster/roles/manual_failover.h"
+#include "node/cluster/roles/outdated_copy.h"
+#include "node/cluster/roles/roots.h"
+#include "node/cluster/roles/shard_moves.h"
+#include "node/cluster/state/candidacy.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/move_state.h"
+#include "node/cluster/state/service_state.h"
+#include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
 
@@ -13,8 +29,8 @@ void RoleChanges::on_event(const DataDropped&) {
   own_.held = {};
   data_.history = {};
   data_.held_partial = false;
-  saves_.own_file = true;
-  step_.changed(Urgency::kNow);
+  files_->save_state_file();
+  step_->changed(Urgency::kNow);
   // Votes that are on their way were asked for with the dropped data.
   election_.cancel();
   if (manual_.may_start) manual_failovers_.end();
@@ -29,12 +45,12 @@ void RoleChanges::forget_empty_copy(const Node& primary) {
   if (!kept.empty() && !copies_.leaves_emptied_shard(primary)) return;
   own_.held = {};
   data_.held_partial = false;
-  saves_.own_file = true;
+  files_->save_state_file();
 }
 
 void RoleChanges::take_over(const std::string& reason) {
   Node* old = self_->primary;
-  step_.notice(reason);
+  step_->notice(reason);
   if (old != nullptr && old->owns_slots()) lost_writes_.record_loss_by_promotion(*old);
   if (roster_checks_.own_standing() != bus::Standing()) acceptor_.void_rosters_of(self_->id, self_->config_epoch);
   nodes_.make_primary(*self_);
@@ -50,8 +66,8 @@ void RoleChanges::take_over(const std::string& reason) {
   election_.cancel();
   manual_failovers_.end();
   service_.minority_since.reset();  // whoever let us take over knows of no other
-  saves_.must_save();
-  step_.emit(PromoteSelf{.reason = reason});
+  files_->must_save();
+  step_->emit(PromoteSelf{.reason = reason});
   move_news_.inherit_moves();
   heartbeats_.broadcast_pong();
 }
@@ -63,15 +79,15 @@ bool RoleChanges::bump_epoch_without_consensus() {
   if (mine != 0 && mine == greatest) return false;
   acceptor_.observe_epoch(CurrentEpoch(greatest + 1));
   self_->config_epoch = ConfigEpoch(acceptor_.current_epoch().value);
-  saves_.must_save();
-  step_.notice(fmt::format("New configEpoch set to {}", self_->config_epoch.value));
+  files_->must_save();
+  step_->notice(fmt::format("New configEpoch set to {}", self_->config_epoch.value));
   return true;
 }
 
 // Replies that wait for the members must not leave any more.
 void RoleChanges::note_lost_slots() {
   ++members_.rule.losses;
-  step_.changed(Urgency::kNow);
+  step_->changed(Urgency::kNow);
 }
 
 void RoleChanges::follow(Node& primary, const std::string& reason) {
@@ -96,7 +112,8 @@ void RoleChanges::follow(Node& primary, const std::string& reason) {
         !copies_.leaves_emptied_shard(primary)) {
       // Files that were too old to be served may be the shard's last copy, if the new primary loses its data too.
       own_.held = {.source = self_->id, .generation = DataGeneration()};
-      data_.held_partial = saves_.own_file = true;
+      data_.held_partial = true;
+      files_->save_state_file();
     }
     data_.awaiting = AwaitingTakeover();
     data_.shard_made_up = false;
@@ -105,18 +122,18 @@ void RoleChanges::follow(Node& primary, const std::string& reason) {
   if (self_->primary != &primary && data_.replication.link_up) {
     // What the runtime said last was about the link to another.
     data_.replication.link_up = false;
-    data_.replication.down_since = step_.now;
+    data_.replication.down_since = now();
   }
   nodes_.set_primary_of(*self_, &primary);
   if (!primary.shard_id.is_null()) {
     self_->shard_id = primary.shard_id;
     own_.shard_id = primary.shard_id;
   }
-  saves_.own_file = true;
+  files_->save_state_file();
   election_.cancel();
   manual_failovers_.end();
-  saves_.save_now();
-  step_.emit(SetReplicaOf{.primary = primary.id, .reason = reason});
+  files_->save_now();
+  step_->emit(SetReplicaOf{.primary = primary.id, .reason = reason});
   // The new primary must know at once who holds its data, should it be restarted without it.
   heartbeats_.broadcast_pong();
 }

@@ -4,10 +4,14 @@
 // receiver the root of its own shard, so a node that has lost its files learns the root from any peer.
 #include "node/cluster/roles/roots.h"
 
-#include <algorithm>
-#include <utility>
-#include <vector>
-
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/queries/copy.h"
+#include "node/cluster/queries/move_checks.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/move_state.h"
 #include "node/cluster/state/node_facts.h"
 
 namespace guccho::cluster {
@@ -20,10 +24,10 @@ void Roots::set_root(Node& primary, const bus::ShardRoot& root) {
   if (primary.root == root) return;
   primary.root = root;
   if (&primary == &self_->shard_primary()) {
-    saves_.own_file = true;
-    step_.changed(Urgency::kNow);
+    files_->save_state_file();
+    step_->changed(Urgency::kNow);
   } else if (must_store_root(primary)) {
-    saves_.own_outdated = saves_.later = true;
+    files_->prune_state_file_later();
   }
 }
 
@@ -57,7 +61,7 @@ bool Roots::has_moved_its_slots_to(const Node& former, const Node& target) const
 
 void Roots::on_history_info(Node& sender, const bus::HistoryInfo& info) {
   sender.told = info;
-  sender.told_at = step_.now;
+  sender.told_at = now();
   if (info.root.name != TimelineName() && sender.is_primary()) set_root(sender, info.root);
   if (info.receivers_root.name != TimelineName() && info.receivers_primary == short_name(self_->shard_primary().id)) {
     learn_root_of_own_shard(sender, info.receivers_root);
@@ -74,8 +78,8 @@ void Roots::review() {
 void Roots::note_root_of_sync(Node& primary) {
   if (data_.history.root != TimelineName()) rename_root(primary, data_.history.root);
   if (std::exchange(own_.released_root, TimelineName()) == TimelineName()) return;
-  saves_.own_file = true;
-  step_.changed(Urgency::kTick);
+  files_->save_state_file();
+  step_->changed(Urgency::kTick);
 }
 
 void Roots::release_redundant_copy() {

@@ -4,35 +4,13 @@
 #include <utility>
 #include <vector>
 
-#include "node/cluster/persisted.h"
-#include "node/cluster/queries/copy.h"
-#include "node/cluster/queries/move_checks.h"
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/move_state.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/save_requests.h"
-#include "node/cluster/state/step_context.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct RootsUses {
-  StepContext& step_;
-  SaveRequests& saves_;
-  const Membership& nodes_;
-  Node* const self_;
-  OwnRecords& own_;
-  const LocalData& data_;
-  const MoveState& moves_;
-  const Voters& voters_;
-  const MoveChecks& move_checks_;
-  const Copies& copies_;
-};
-
-class Roots : private RootsUses {
+class Roots : Context {
  public:
-  explicit Roots(const RootsUses& uses) : RootsUses(uses) {}
+  using Context::Context;
 
   void on_history_info(Node& sender, const bus::HistoryInfo& info);
   // After each event.

@@ -6,9 +6,12 @@
 // ledger, by which new voters learn them too.
 #include "node/cluster/roles/roster.h"
 
-#include <algorithm>
-#include <utility>
-#include <vector>
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/queries/roster_checks.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/membership.h"
 
 namespace guccho::cluster {
 namespace {
@@ -18,7 +21,7 @@ constexpr Millis kAskForRosterAgain{100};
 }  // namespace
 
 bool Rosters::may_confirm(const Node& primary, const bus::Roster& roster) {
-  return saves_.can_save() && !acceptor_.agree(Proposal::of_roster(primary, roster));
+  return files_->can_save() && !acceptor_.agree(Proposal::of_roster(primary, roster));
 }
 
 // The answers are about one roster. A newer one of this node may also come from a peer's ledger.
@@ -55,17 +58,17 @@ void Rosters::on_roster_request(Node& sender) {
   const bus::Roster* roster = acceptor_.rosters().of(sender.id);
   if (roster == nullptr) return;
   // After a restart, this node must still know that the sender owns the slots.
-  if (saves_.soon) saves_.save_own_with_members();
+  if (files_->has_unsaved_news()) files_->save_state_file_with_nodes();
   using Step = bus::ClaimBody::Step;
   const bool confirms = may_confirm(sender, *roster);
-  if (!confirms && saves_.can_save()) step_.mark(Mark::kRosterBlocked);
+  if (!confirms && files_->can_save()) step_->mark(Mark::kRosterBlocked);
   messenger_.send_claim_message(sender, confirms ? Step::kRosterStored : Step::kNews);
 }
 
 void Rosters::compare_rosters(Node& sender, const bus::GenerationInfo& told) {
   // It may have lost its files.
   if (told.boot != sender.generation.boot) answers_.forget_acceptance(sender.id);
-  if (&sender == self_->primary && told.keeps_roster != sender.generation.keeps_roster) step_.changed(Urgency::kNow);
+  if (&sender == self_->primary && told.keeps_roster != sender.generation.keeps_roster) step_->changed(Urgency::kNow);
   // The sender may not know of that roster, and has to end it.
   if (sender.is_primary() && !told.keeps_roster && !told.awaiting_takeover &&
       acceptor_.rosters().binding(sender.id) != nullptr) {
@@ -81,12 +84,12 @@ void Rosters::on_roster_stored(const Node& sender, const bus::Message& m) {
 
 void Rosters::pursue_roster() {
   const bus::Roster* roster = acceptor_.rosters().of(self_->id);
-  if (roster == nullptr || !saves_.can_save()) return;
+  if (roster == nullptr || !files_->can_save()) return;
   Round& round = round_for(*roster);
   confirmed_ = confirmed_ || round.is_won(may_confirm(*self_, *roster));
-  if (!confirmed_ && self_->owns_slots()) step_.wake_at(std::max(round.ask_at(), step_.now + Millis(10)));
-  if (step_.now < round.ask_at()) return;
-  round.ask_again_at(step_.now + timing_.repeat_period(kAskForRosterAgain));
+  if (!confirmed_ && self_->owns_slots()) step_->wake_at(std::max(round.ask_at(), now() + Millis(10)));
+  if (now() < round.ask_at()) return;
+  round.ask_again_at(now() + timing_.repeat_period(kAskForRosterAgain));
   for (Node* n : nodes_) {
     if (n == self_ || !n->version.knows_claims() || (!voters_.is_voter(*n) && n->primary != self_)) continue;
     // A voter that has answered may have news that make its answer count.
@@ -100,7 +103,7 @@ bool Rosters::is_confirmed() const {
 }
 
 void Rosters::restart_round() {
-  answers_ = Round(rounds_);
+  answers_ = Round(*this);
   confirmed_ = false;
 }
 

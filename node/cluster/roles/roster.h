@@ -3,37 +3,14 @@
 
 #include <vector>
 
-#include "node/cluster/config.h"
-#include "node/cluster/messages/messenger.h"
-#include "node/cluster/queries/bus_timing.h"
-#include "node/cluster/queries/roster_checks.h"
-#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/context.h"
 #include "node/cluster/quorum/round.h"
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/save_requests.h"
-#include "node/cluster/state/step_context.h"
 
 namespace guccho::cluster {
 
-struct RostersUses {
-  const Config& config_;
-  StepContext& step_;
-  SaveRequests& saves_;
-  const Membership& nodes_;
-  Node* const self_;
-  Acceptor& acceptor_;
-  const RoundContext& rounds_;
-  const Voters& voters_;
-  const BusTiming& timing_;
-  const RosterChecks& roster_checks_;
-  Messenger& messenger_;
-};
-
-class Rosters : private RostersUses {
+class Rosters : Context {
  public:
-  explicit Rosters(const RostersUses& uses) : RostersUses(uses) {}
+  using Context::Context;
 
   void ask_for_missed_rosters();
   void propose_roster(bool binds, std::vector<bus::Roster::Entry> members);
@@ -53,7 +30,7 @@ class Rosters : private RostersUses {
   Round& round_for(const bus::Roster& roster);
 
   bus::Roster asked_for_;
-  Round answers_{rounds_};
+  Round answers_{*this};
   bool confirmed_ = false;
 };
 

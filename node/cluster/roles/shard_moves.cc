@@ -9,11 +9,14 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <optional>
-#include <string>
-#include <string_view>
-#include <utility>
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/roles/leftovers.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/move_state.h"
+#include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
 namespace {
@@ -66,7 +69,7 @@ std::string MoveNews::print_moves() const {
 void MoveNews::tell_moves() {
   if (!self_->is_primary()) return;
   const std::string text = print_moves();
-  moves_.told_at = step_.now;
+  moves_.told_at = now();
   moves_.told_any = !text.empty();
   for (const Node* replica : self_->replicas) {
     if (!replica->is_guccho() || !replica->link_open) continue;
@@ -81,7 +84,7 @@ void MoveNews::tick() {
                 [&](const auto& move) { return slots_.owner(Slot(move.first)) == self_->primary; });
   const bool any = moves_.told_any || !moves_.migrating.empty() || !moves_.importing.empty() ||
                    !moves_.receiving.slots.empty() || !own_.arrival.from.is_null();
-  if (any && step_.now - moves_.told_at >= kRepeat) tell_moves();
+  if (any && now() - moves_.told_at >= kRepeat) tell_moves();
 }
 
 void MoveNews::on_module(const Node& sender, const bus::ModuleBody& body) {
@@ -116,7 +119,7 @@ void MoveNews::inherit_moves() {
   });
   leftovers_.note_ended_move(useless);
   leftovers_.drop_keys(useless |= taken);
-  step_.changes.note_topology();
+  step_->changes.note_topology();
 }
 
 void MoveNews::replace_in_moves(const NodeId& old, const NodeId& successor) {
@@ -130,10 +133,10 @@ void MoveNews::replace_in_moves(const NodeId& old, const NodeId& successor) {
     }
   }
   if (!changed) return;
-  step_.log(LogLevel::kNotice,
-            fmt::format("Slots that were moving to or from {} go on with {}", old.view(), successor.view()));
-  step_.changes.note_topology();
-  saves_.learned();
+  step_->log(LogLevel::kNotice,
+             fmt::format("Slots that were moving to or from {} go on with {}", old.view(), successor.view()));
+  step_->changes.note_topology();
+  files_->note_news();
   tell_moves();
 }
 
@@ -159,7 +162,7 @@ void MoveNews::answer_when_known(RequestId request, std::string text) {
     r->knows_our_slots = false;
     heartbeats_.send_ping(*r);
   }
-  moves_.awaited.push_back({.request = request, .text = std::move(text), .until = step_.now + kPatience});
+  moves_.awaited.push_back({.request = request, .text = std::move(text), .until = now() + kPatience});
   settle_awaited();
 }
 
@@ -167,8 +170,8 @@ void MoveNews::settle_awaited() {
   if (moves_.awaited.empty()) return;
   const bool known = all_know() || !self_->is_primary();
   std::erase_if(moves_.awaited, [&](const AwaitedAnswer& a) {
-    if (!known && step_.now < a.until) return false;
-    step_.emit(Reply{.request = a.request, .result = a.text});
+    if (!known && now() < a.until) return false;
+    step_->emit(Reply{.request = a.request, .result = a.text});
     return true;
   });
 }

@@ -3,35 +3,13 @@
 
 #include <string>
 
-#include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
-#include "node/cluster/persisted.h"
-#include "node/cluster/roles/leftovers.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/move_state.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/save_requests.h"
-#include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/step_context.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct MoveNewsUses {
-  StepContext& step_;
-  SaveRequests& saves_;
-  const Membership& nodes_;
-  Node* const self_;
-  const SlotOwners& slots_;
-  const OwnRecords& own_;
-  MoveState& moves_;
-  Messenger& messenger_;
-  Heartbeats& heartbeats_;
-  Leftovers& leftovers_;
-};
-
-class MoveNews : private MoveNewsUses {
+class MoveNews : Context {
  public:
-  explicit MoveNews(const MoveNewsUses& uses) : MoveNewsUses(uses) {}
+  using Context::Context;
 
   void tell_moves();
   void tick();

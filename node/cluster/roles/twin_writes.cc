@@ -2,10 +2,9 @@
 // and the original returns, only the peers know of the twin's writes. So they tell the original.
 #include "node/cluster/roles/twin_writes.h"
 
-#include <algorithm>
-#include <chrono>
-#include <utility>
-
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/roles/lost_writes.h"
 #include "node/timelines/comparison.h"
 
 namespace guccho::cluster {
@@ -19,18 +18,18 @@ void TwinWrites::compare_with_former_process(Node& sender) {
   if (!sender.owns_slots() || timelines::bytes_only_in(former, copy) == 0) return;
   // A process that has started from the former one's files judges them itself.
   if (std::ranges::count(copy.timelines, former.timelines.back().name, &timelines::Timeline::name) != 0) return;
-  const auto age = std::chrono::ceil<Millis>(step_.now - sender.former_told_at);
+  const auto age = std::chrono::ceil<Millis>(now() - sender.former_told_at);
   messenger_.send_note(sender, {.kind = HealthNote::Kind::kTwinWrote, .about = sender.id, .delay = age});
 }
 
 // Several peers tell of one twin, and a loss that was recorded since covers it.
 void TwinWrites::on_twin_wrote(const HealthNote& note) {
-  const bool ran_beside_it = step_.now - note.delay > step_.started;
-  if (!ran_beside_it || !self_->owns_slots() || own_.loss.at >= step_.wall - note.delay) return;
-  step_.log(LogLevel::kWarning,
-            "DataLost: another process has served with this node's ID. Its writes are in its own directory.");
+  const bool ran_beside_it = now() - note.delay > step_->started;
+  if (!ran_beside_it || !self_->owns_slots() || own_.loss.at >= step_->wall - note.delay) return;
+  step_->log(LogLevel::kWarning,
+             "DataLost: another process has served with this node's ID. Its writes are in its own directory.");
   lost_writes_.record_loss(DataLoss::Kind::kPromotedOutOfSync);
-  step_.changed(Urgency::kNow);
+  step_->changed(Urgency::kNow);
 }
 
 }  // namespace guccho::cluster

@@ -5,12 +5,19 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <map>
-#include <optional>
-#include <string>
-#include <utility>
-
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/queries/copy.h"
+#include "node/cluster/queries/move_checks.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/roles/leftovers.h"
+#include "node/cluster/roles/role_changes.h"
+#include "node/cluster/roles/shard_moves.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/move_state.h"
+#include "node/cluster/state/service_state.h"
+#include "node/cluster/state/slot_owners.h"
 #include "node/cluster/whole_slots.h"
 
 namespace guccho::cluster {
@@ -52,8 +59,8 @@ std::optional<Slot> WholeSlotMoves::first_not_of(const SlotSet& slots, const Nod
 
 // Workers must know; the disk need not.
 Answer WholeSlotMoves::shown() {
-  step_.changes.note_topology();
-  step_.changed(Urgency::kNow);
+  step_->changes.note_topology();
+  step_->changed(Urgency::kNow);
   return "OK";
 }
 
@@ -67,7 +74,7 @@ void WholeSlotMoves::take_newest_epoch(uint64_t lead) {
   if (lead == 0 && self_->config_epoch.value > others) return;
   acceptor_.observe_epoch(CurrentEpoch(std::max(acceptor_.current_epoch().value, others) + 1 + lead));
   self_->config_epoch = ConfigEpoch(acceptor_.current_epoch().value);
-  step_.notice(fmt::format("New configEpoch set to {}", self_->config_epoch.value));
+  step_->notice(fmt::format("New configEpoch set to {}", self_->config_epoch.value));
 }
 
 Answer WholeSlotMoves::handle(const request::LeaveSlots& r) {
@@ -136,7 +143,7 @@ Answer WholeSlotMoves::handle(const request::ReceiveSlots& r) {
   moves_.receiving = {.slots = r.slots, .peer = r.from};
   // This switch takes the slots only by a step of this node, so after a crash the keys are copies.
   leftovers_.note_ended_move(r.slots);
-  saves_.save_now();
+  files_->save_now();
   move_news_.tell_moves();
   return shown();
 }
@@ -156,7 +163,7 @@ Answer WholeSlotMoves::handle(const request::ClaimReceived& r) {
   moves_.receiving = {};
   moves_.remains -= r.slots;
   take_newest_epoch(0);
-  saves_.must_save();
+  files_->must_save();
   heartbeats_.broadcast_pong();
   move_news_.tell_moves();
   return "OK";
@@ -179,9 +186,10 @@ Answer WholeSlotMoves::handle(const request::GiveSlots& r) {
   moves_.leaving = {};
   leftovers_.note_ended_move(r.slots);
   move_news_.tell_moves();
-  saves_.soon = true;  // the new owner's claim is on disk there
+  files_->save_soon();  // the new owner's claim is on disk there
   if (had_slots && !self_->owns_slots() && config_.allow_replica_migration) {
-    step_.log(LogLevel::kWarning, fmt::format("This shard's last slot is gone: becoming a replica of {}", r.to.view()));
+    step_->log(LogLevel::kWarning,
+               fmt::format("This shard's last slot is gone: becoming a replica of {}", r.to.view()));
     roles_.follow(**target, "our last slot went to it");
   }
   return shown();
@@ -196,9 +204,9 @@ Answer WholeSlotMoves::handle(const request::KeepSlots& r) {
   }
   moves_.leaving = {};
   take_newest_epoch(1);
-  saves_.must_save();
+  files_->must_save();
   heartbeats_.broadcast_pong();
-  step_.changes.note_topology();
+  step_->changes.note_topology();
   return "OK";
 }
 

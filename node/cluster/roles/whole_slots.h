@@ -3,48 +3,13 @@
 
 #include <optional>
 
-#include "node/cluster/config.h"
-#include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/persisted.h"
-#include "node/cluster/queries/copy.h"
-#include "node/cluster/queries/move_checks.h"
-#include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/refusal.h"
-#include "node/cluster/roles/leftovers.h"
-#include "node/cluster/roles/role_changes.h"
-#include "node/cluster/roles/shard_moves.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/move_state.h"
-#include "node/cluster/state/node.h"
-#include "node/cluster/state/save_requests.h"
-#include "node/cluster/state/service_state.h"
-#include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/step_context.h"
+#include "node/cluster/context.h"
 
 namespace guccho::cluster {
 
-struct WholeSlotMovesUses {
-  const Config& config_;
-  StepContext& step_;
-  SaveRequests& saves_;
-  const Membership& nodes_;
-  Node* const self_;
-  SlotOwners& slots_;
-  const OwnRecords& own_;
-  MoveState& moves_;
-  const MemberState& members_;
-  Acceptor& acceptor_;
-  const MoveChecks& move_checks_;
-  const Copies& copies_;
-  Heartbeats& heartbeats_;
-  Leftovers& leftovers_;
-  MoveNews& move_news_;
-  RoleChanges& roles_;
-};
-
-class WholeSlotMoves : private WholeSlotMovesUses {
+class WholeSlotMoves : Context {
  public:
-  explicit WholeSlotMoves(const WholeSlotMovesUses& uses) : WholeSlotMovesUses(uses) {}
+  using Context::Context;
 
   Answer handle(const request::LeaveSlots& r);
   // The source of these slots, if they may be copied here.

@@ -1,9 +1,9 @@
 // To whom this node sends heartbeats, and how long their answers take (flat_bus.cc).
 #pragma once
 
+#include <cstdint>
 #include <optional>
 
-#include "node/base/time.h"
 #include "node/bus/message.h"
 
 namespace guccho::cluster {

@@ -5,14 +5,12 @@
 #include <optional>
 #include <utility>
 
-#include "node/base/time.h"
-#include "node/bus/message.h"
-#include "node/cluster/config.h"
-#include "node/cluster/state/disk_delay.h"
+#include "node/cluster/context.h"
+#include "node/cluster/files/state_files.h"
 
 namespace guccho::cluster {
 
-class Candidacy {
+class Candidacy : Context {
  public:
   // The facts under which the votes were asked for.
   struct Request {
@@ -22,19 +20,17 @@ class Candidacy {
     bus::Roster::Entry predecessor;
   };
 
-  // `now` is the time of the current step.
-  Candidacy(const Instant& now, const Config& config, const DiskDelay& disk)
-      : now_(now), config_(config), disk_(disk) {}
+  using Context::Context;
 
   // An election waits for four files in turn: the candidate's, two of each voter, and the winner's.
-  Millis disk_time() const { return 4 * disk_.get(); }
+  Millis disk_time() const { return 4 * files_->disk_delay(); }
   // For how long the votes of an attempt count. It doubles with each timeout, so an election ends on slow disks too.
   Millis deadline() const {
     return std::max({config_.node_timeout * 2, kShortestDeadline, 2 * disk_time()}) *
            (1 << std::min(timeouts_, kMostDeadlineDoublings));
   }
   // This replica has asked for votes, and may still win by them.
-  bool awaits_votes() const { return has_asked() && now_ - start() <= deadline(); }
+  bool awaits_votes() const { return has_asked() && now() - start() <= deadline(); }
   // The voters keep their votes for this node open while its heartbeats say so.
   bool stands() const { return awaits_votes() || stands_again_; }
   void set_stands_again(bool stands) { stands_again_ = stands; }
@@ -67,11 +63,11 @@ class Candidacy {
     attempt_.shards_ahead = shards;
     attempt_.turn = turn;
   }
-  void ask(Instant now, const Request& request) {
+  void ask(Instant at, const Request& request) {
     attempt_.request = request;
-    note_asked(now);
+    note_asked(at);
   }
-  void note_asked(Instant now) { attempt_.asked_at = now; }
+  void note_asked(Instant at) { attempt_.asked_at = at; }
   void fail(bool timed_out) {
     attempt_ = {};
     ++failures_;
@@ -88,7 +84,7 @@ class Candidacy {
     cancel();
     withdrawn_until_ = until;
   }
-  bool is_withdrawn(Instant now) const { return now < withdrawn_until_; }
+  bool is_withdrawn(Instant at) const { return at < withdrawn_until_; }
   // Returns "Name: explanation", or null.
   const char* last_obstacle() const { return logged_obstacle_; }
   // Returns false if the log has just told of this obstacle.
@@ -107,9 +103,6 @@ class Candidacy {
   static constexpr Millis kShortestDeadline{2000};
   static constexpr uint32_t kMostDeadlineDoublings = 3;
 
-  const Instant& now_;
-  const Config& config_;
-  const DiskDelay& disk_;
   Attempt attempt_;
   bool stands_again_ = false;  // as a primary (reelection.cc)
   uint32_t failures_ = 0;

@@ -1,8 +1,6 @@
 // Builds the parts from the two state files.
 #include "node/cluster/state/core_state.h"
 
-#include <utility>
-
 namespace guccho::cluster {
 
 CoreState::CoreState(Config settings, const PersistedData& stored, Rng rng)
@@ -42,7 +40,6 @@ CoreState::CoreState(Config settings, const PersistedData& stored, Rng rng)
   for (const NodeId& id : own.shard_members) {
     if (Node* n = nodes.find(id); n != nullptr && n->primary == nullptr) n->shard_id = own.shard_id;
   }
-  saves.nodes_conf = stored.fresh;
   moves.arrival.offered = !own.arrival.from.is_null();
 }
 

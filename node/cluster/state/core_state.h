@@ -1,18 +1,17 @@
 // The parts of the state that several rules share. Each rule gets references to only those that it needs.
 #pragma once
 
+#include "node/cluster/common/current_step.h"
 #include "node/cluster/config.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/state/bus_state.h"
-#include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/failure_detector.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/membership.h"
 #include "node/cluster/state/move_state.h"
-#include "node/cluster/state/save_requests.h"
+#include "node/cluster/state/node.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/step_context.h"
 #include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
@@ -23,19 +22,17 @@ struct CoreState {
   CoreState& operator=(const CoreState&) = delete;
 
   Config config;
-  StepContext step;
+  CurrentStep step;
   Membership nodes{step.now, step.changes};
   Node* self = nullptr;
   SlotOwners slots{step.now, step.changes};
   FailureDetector failures{step.now, nodes};
-  SaveRequests saves{step.changes, nodes};
   OwnRecords own;
   VoterRegister electorate;
   ListState lists;
   BusState bus;
   LocalData data;
   MoveState moves;
-  Candidacy election{step.now, config, saves.delay};
   ManualFailover manual;
   MemberState members;
   ServiceState service;

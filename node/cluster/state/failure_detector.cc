@@ -1,8 +1,6 @@
 // The state lies in private fields of Node, since each gossip entry reads it.
 #include "node/cluster/state/failure_detector.h"
 
-#include <algorithm>
-
 namespace guccho::cluster {
 
 void FailureDetector::set_suspected(Node& node, bool suspected) {

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "node/cluster/state/membership.h"
+#include "node/cluster/state/node.h"
 
 namespace guccho::cluster {
 

@@ -1,9 +1,6 @@
 // Keeps the indexes of the nodes consistent with each other.
 #include "node/cluster/state/membership.h"
 
-#include <algorithm>
-#include <utility>
-
 #include "node/cluster/invariant.h"
 
 namespace guccho::cluster {

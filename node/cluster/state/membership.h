@@ -1,14 +1,15 @@
 // The known nodes with their roles and links, and the nodes that were forgotten recently.
 #pragma once
 
+#include <cstdint>
 #include <cstring>
 #include <map>
 #include <memory>
 #include <unordered_map>
 #include <vector>
 
+#include "node/cluster/common/view_changes.h"
 #include "node/cluster/state/node.h"
-#include "node/cluster/state/view_changes.h"
 
 namespace guccho::cluster {
 

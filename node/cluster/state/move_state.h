@@ -1,12 +1,12 @@
 // The slots that move to or from this node's shard.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "node/cluster/events.h"
 #include "node/cluster/persisted.h"
 
 namespace guccho::cluster {

@@ -1,15 +1,14 @@
 // What the core remembers about one node of the cluster. Internal to node/cluster.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "node/base/time.h"
-#include "node/base/types.h"
-#include "node/bus/message.h"
 #include "node/cluster/events.h"
+#include "node/cluster/peer_version.h"
 #include "node/cluster/view.h"
 
 namespace guccho::cluster {

@@ -1,12 +1,12 @@
 // Whether this node serves its slots, and all that can keep it from that.
 #pragma once
 
-#include <memory>
+#include <cstdint>
 #include <optional>
 #include <string_view>
 #include <vector>
 
-#include "node/cluster/events.h"
+#include "node/cluster/member_wait.h"
 #include "node/cluster/view.h"
 
 namespace guccho::cluster {
@@ -76,8 +76,7 @@ struct StandStill {
 struct ServiceState {
   bool state_ok = false;
   DownReason down_reason = DownReason::kLoading;
-  std::string_view shard_waits;      // see shard_wait.cc
-  std::shared_ptr<const View> view;  // the last one that was published
+  std::string_view shard_waits;  // see shard_wait.cc
 
   bool started_as_primary = false;        // and nothing has changed that since
   bool was_member = false;                // of a cluster, since this process began

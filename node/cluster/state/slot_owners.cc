@@ -1,8 +1,6 @@
 // Keeps the table consistent with each node's count and bitmap of slots.
 #include "node/cluster/state/slot_owners.h"
 
-#include <utility>
-
 namespace guccho::cluster {
 
 void SlotOwners::set_owner(Slot slot, Node* node) {

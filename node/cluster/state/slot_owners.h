@@ -2,11 +2,12 @@
 #pragma once
 
 #include <array>
+#include <cstdint>
 #include <map>
 #include <memory>
 
+#include "node/cluster/common/view_changes.h"
 #include "node/cluster/state/node.h"
-#include "node/cluster/state/view_changes.h"
 
 namespace guccho::cluster {
 

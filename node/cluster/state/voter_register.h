@@ -1,6 +1,7 @@
 // The voter list that this node holds, and its promises about the next one: the acceptor of electorate.cc's Paxos.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <utility>
 #include <vector>

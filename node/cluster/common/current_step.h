@@ -1,19 +1,22 @@
 // The time of the current step, and the effects that it has produced so far.
 #pragma once
 
+#include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "node/base/random.h"
+#include "node/cluster/common/view_changes.h"
 #include "node/cluster/effects.h"
-#include "node/cluster/state/view_changes.h"
+#include "node/cluster/marks.h"
 #include "node/cluster/view.h"
 
 namespace guccho::cluster {
 
-struct StepContext {
+struct CurrentStep {
   Rng rng;
   const uint32_t incarnation = static_cast<uint32_t>(rng.next()) | 1U;  // of this process
   Instant now{};
@@ -24,6 +27,7 @@ struct StepContext {
   MessageStats stats = {};
   std::vector<Effect> promises = {};
   Effects fx = {};
+  std::shared_ptr<const View> view = {};  // the last one that was published
 
   // The effect waits until the files of this step are on disk.
   void emit(Effect effect) { promises.push_back(std::move(effect)); }

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <algorithm>
-#include <utility>
+#include <cstdint>
 
 #include "node/slots/slots.h"
 
@@ -16,7 +16,7 @@ class ViewChanges {
  public:
   void note(Urgency urgency) {
     urgency_ = std::max(urgency_, urgency);
-    needs_census_ |= urgency >= Urgency::kTick;
+    version_ += urgency >= Urgency::kTick ? 1 : 0;
   }
   // The next view needs a new slot table.
   void note_topology() { topology_ = true; }
@@ -36,8 +36,8 @@ class ViewChanges {
   bool has_membership() const { return membership_; }
   const SlotSet& slots() const { return slots_; }
 
-  // Returns true once after each change that can affect the Census.
-  bool take_need_for_census() { return std::exchange(needs_census_, false); }
+  // Grows with each change that can affect the Census.
+  uint64_t version() const { return version_; }
   void view_built() {
     topology_ = membership_ = false;
     slots_.clear();
@@ -46,7 +46,7 @@ class ViewChanges {
 
  private:
   Urgency urgency_ = Urgency::kNow;
-  bool needs_census_ = true;
+  uint64_t version_ = 1;
   bool topology_ = true;
   bool membership_ = true;
   SlotSet slots_;

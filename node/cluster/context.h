@@ -1,0 +1,192 @@
+// What a protocol can reach: the settings, the current step, the known nodes and the other protocols.
+//
+// Each protocol derives from Context and keeps its own state private. A const method sees all other protocols as const.
+// This file only names their classes, so the includes of a source file list the protocols that it calls.
+#pragma once
+
+#include <experimental/propagate_const>
+
+#include "node/cluster/common/current_step.h"
+#include "node/cluster/config.h"
+#include "node/cluster/state/node.h"
+
+namespace guccho::cluster {
+
+struct Core;
+class Acceptor;
+class Admission;
+class Answers;
+class Arrivals;
+class Availability;
+class BusTiming;
+class Candidacy;
+class ChosenVoters;
+class ClaimMessages;
+class Claims;
+class ClusterDigests;
+class Copies;
+class CopyAge;
+class Election;
+class ElectionTiming;
+class EpochGrants;
+class Failovers;
+class FailureDetector;
+class FitnessChecks;
+class FlatBus;
+class ForgottenVotes;
+class Generations;
+class GossipChoice;
+class GossipIntake;
+class Handshakes;
+class Heartbeats;
+class InSyncReplicas;
+class Incarnations;
+class Leftovers;
+class Links;
+class ListAdoption;
+class ListAgreement;
+class LostWrites;
+class ManualFailovers;
+class Membership;
+class Messenger;
+class MoveChecks;
+class MoveNews;
+class NextList;
+class NodeRequests;
+class OutdatedCopy;
+class Ownership;
+class Packets;
+class PeerTicks;
+class PortProbes;
+class Presence;
+class ProofRequests;
+class Recovery;
+class Reelection;
+class Reliefs;
+class ReplicaMigration;
+class Reports;
+class Requests;
+class RestartChecks;
+class RoleChanges;
+class Roots;
+class RosterChecks;
+class Rosters;
+class ShardWaits;
+class Shards;
+class Siblings;
+class SlotOwners;
+class SlotRequests;
+class Snapshots;
+class StateFiles;
+class StepCheck;
+class Suspicions;
+class TwinWrites;
+class VoterRegister;
+class Voters;
+class Voting;
+class WholeSlotMoves;
+struct BusState;
+struct ListState;
+struct LocalData;
+struct ManualFailover;
+struct MemberState;
+struct MoveState;
+struct OwnRecords;
+struct ServiceState;
+
+struct Context {
+  template <class T>
+  using Pointer = std::experimental::propagate_const<T*>;
+
+  explicit Context(Core& core);
+  Instant now() const { return step_->now; }
+
+  const Config& config_;
+  Pointer<CurrentStep> step_;
+  Node* const self_;
+
+  Pointer<StateFiles> files_;
+
+  // No protocol owns these parts and rules yet.
+  Voters& voters_;
+  Acceptor& acceptor_;
+  BusTiming& timing_;
+  Shards& shards_;
+  MoveChecks& move_checks_;
+  RosterChecks& roster_checks_;
+  Copies& copies_;
+  CopyAge& copy_age_;
+  Siblings& siblings_;
+  FitnessChecks& fitness_;
+  ClusterDigests& digests_;
+  Messenger& messenger_;
+  GossipChoice& gossip_choice_;
+  Heartbeats& heartbeats_;
+  Suspicions& suspicions_;
+  Answers& answers_;
+  Links& links_;
+  Admission& admission_;
+  Handshakes& handshakes_;
+  Incarnations& incarnations_;
+  FlatBus& flat_bus_;
+  LostWrites& lost_writes_;
+  TwinWrites& twin_writes_;
+  Roots& roots_;
+  Leftovers& leftovers_;
+  OutdatedCopy& outdated_copy_;
+  MoveNews& move_news_;
+  ManualFailovers& manual_failovers_;
+  Generations& generations_;
+  RoleChanges& roles_;
+  Rosters& rosters_;
+  InSyncReplicas& in_sync_;
+  Recovery& recovery_;
+  RestartChecks& restart_checks_;
+  WholeSlotMoves& whole_slots_;
+  Arrivals& arrivals_;
+  Ownership& ownership_;
+  ReplicaMigration& replica_migration_;
+  ChosenVoters& chosen_voters_;
+  ForgottenVotes& forgotten_votes_;
+  NextList& next_list_;
+  ListAdoption& list_adoption_;
+  ListAgreement& list_agreement_;
+  Voting& voting_;
+  ElectionTiming& election_timing_;
+  Election& elections_;
+  Reelection& reelection_;
+  Claims& claims_;
+  EpochGrants& epochs_;
+  Failovers& failovers_;
+  Presence& presence_;
+  Reliefs& reliefs_;
+  PortProbes& port_probes_;
+  Availability& availability_;
+  ShardWaits& shard_waits_;
+  GossipIntake& gossip_;
+  ClaimMessages& claim_messages_;
+  Packets& packets_;
+  PeerTicks& peer_ticks_;
+  Reports& reports_;
+  NodeRequests& node_requests_;
+  SlotRequests& slot_requests_;
+  ProofRequests& proof_requests_;
+  Requests& requests_;
+  Snapshots& snapshots_;
+  StepCheck& step_check_;
+  Candidacy& election_;
+  Membership& nodes_;
+  SlotOwners& slots_;
+  FailureDetector& failures_;
+  OwnRecords& own_;
+  VoterRegister& electorate_;
+  ListState& lists_;
+  BusState& bus_;
+  LocalData& data_;
+  MoveState& moves_;
+  ManualFailover& manual_;
+  MemberState& members_;
+  ServiceState& service_;
+};
+
+}  // namespace guccho::cluster

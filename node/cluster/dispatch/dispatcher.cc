@@ -1,0 +1,151 @@
+// The order of a step: the event, then all work that an event may have made due, then the view and the files.
+#include "node/cluster/dispatch/dispatcher.h"
+
+#include "node/cluster/decisions/claims.h"
+#include "node/cluster/decisions/election.h"
+#include "node/cluster/decisions/electorate.h"
+#include "node/cluster/decisions/failovers.h"
+#include "node/cluster/decisions/reelection.h"
+#include "node/cluster/dispatch/packet.h"
+#include "node/cluster/dispatch/peers.h"
+#include "node/cluster/dispatch/reports.h"
+#include "node/cluster/dispatch/requests.h"
+#include "node/cluster/dispatch/snapshot.h"
+#include "node/cluster/dispatch/step_check.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/health/absence.h"
+#include "node/cluster/health/port_probes.h"
+#include "node/cluster/health/relief.h"
+#include "node/cluster/health/shard_wait.h"
+#include "node/cluster/health/state.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/peers/admission.h"
+#include "node/cluster/peers/flat_bus.h"
+#include "node/cluster/peers/incarnation.h"
+#include "node/cluster/peers/links.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/roles/arrival.h"
+#include "node/cluster/roles/generations.h"
+#include "node/cluster/roles/leftovers.h"
+#include "node/cluster/roles/manual_failover.h"
+#include "node/cluster/roles/members.h"
+#include "node/cluster/roles/outdated_copy.h"
+#include "node/cluster/roles/ownership.h"
+#include "node/cluster/roles/recovery.h"
+#include "node/cluster/roles/replica_migration.h"
+#include "node/cluster/roles/restart_check.h"
+#include "node/cluster/roles/role_changes.h"
+#include "node/cluster/roles/roots.h"
+#include "node/cluster/roles/roster.h"
+#include "node/cluster/roles/shard_moves.h"
+
+namespace guccho::cluster {
+namespace {
+
+// Passes the event to the one receiver that has a handler for it.
+template <class Kind, class... Receivers>
+void deliver(const Kind& event, Receivers&... receivers) {
+  static_assert((int{requires { receivers.on_event(event);
+}
+}  // namespace
+ + ...) == 1);
+ const auto offer = [&event](auto& receiver) {
+   if constexpr (requires { receiver.on_event(event); }) receiver.on_event(event);
+ };
+ (offer(receivers), ...);
+ }  // namespace guccho::cluster
+ }
+
+ void Dispatcher::restore(const PersistedData& stored) {
+   files_->restore(stored);
+   acceptor_.restore(stored);
+   snapshots_.publish_view();
+ }
+
+ void Dispatcher::on_event(const Tick&) {
+   presence_.note_tick();
+   flat_bus_.tick();
+   peer_ticks_.tick();
+   manual_failovers_.tick();
+   recovery_.tick();
+   list_agreement_.tick();
+   ownership_.release_unclaimed();
+   ownership_.review_spare_keys();
+   move_news_.tick();
+   move_news_.settle_awaited();
+   acceptor_.drop_outdated();
+   shard_waits_.review();
+   if (now() - reminded_at_ >= config_.node_timeout) {
+     reminded_at_ = now();
+     reelection_.tell_of_failed_candidates();
+     rosters_.ask_for_missed_rosters();
+   }
+   replica_migration_.look_for_orphans();
+ }
+
+ void Dispatcher::on_event(const LinkEstablished& e) {
+   port_probes_.on_event(e);
+   links_.on_event(e);
+ }
+
+ void Dispatcher::on_event(const LinkFailed& e) {
+   port_probes_.on_event(e);
+   links_.on_event(e);
+ }
+
+ void Dispatcher::on_event(const DatasetLoaded& e) {
+   recovery_.on_event(e);
+   leftovers_.on_event(e);
+   ownership_.on_event(e);
+ }
+
+ template <class Kind>
+ void Dispatcher::on_event(const Kind& e) {
+   deliver(e, (port_probes_), (links_), (packets_), (requests_), (reports_), (generations_), (roles_), (failovers_),
+           (presence_), *files_);
+ }
+
+ void Dispatcher::review() {
+   incarnations_.review_rejections();
+   restart_checks_.review();
+   admission_.review_loneness();
+   claims_.review();
+   arrivals_.review();
+   port_probes_.review();
+   outdated_copy_.review();
+   reliefs_.review();
+   elections_.run();
+   reelection_.run();
+   presence_.check_presence();
+   leftovers_.review();
+   roots_.review();
+   in_sync_.review();
+   heartbeats_.send_news();
+ }
+
+ void Dispatcher::run_step(const Event& event, Config& config) {
+   const StepCheck::Commitments before = step_check_.commitments();
+   if (!step_->started) {
+     reports_.first_step();
+     leftovers_.withdraw_stale_proofs();
+   }
+   presence_.notice_stand_still();
+   files_->begin_step();
+   std::visit(
+       [&]<class Kind>(const Kind& e) {
+         if constexpr (std::is_same_v<Kind, ConfigChanged>) {
+           reports_.on_event(e, config);
+         } else if constexpr (!std::is_same_v<Kind, LinkAccepted>) {
+           on_event(e);
+         }
+       },
+       event);
+   review();
+   const bool is_tick = std::holds_alternative<Tick>(event);
+   if (is_tick || step_->changes.urgency() >= Urgency::kSoon) availability_.update();
+   snapshots_.publish_if_due(is_tick);
+   files_->end_step();
+   step_check_.check(before);
+ }
+
+ }  // namespace guccho::cluster

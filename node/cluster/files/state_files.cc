@@ -1,0 +1,160 @@
+// The order and the times of the writes.
+#include "node/cluster/files/state_files.h"
+
+#include <fmt/core.h>
+
+#include <set>
+
+#include "node/cluster/dispatch/snapshot.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/roles/roots.h"
+#include "node/cluster/state/candidacy.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/voter_register.h"
+
+namespace guccho::cluster {
+namespace {
+
+constexpr Millis kSaveLater{1000};
+// The control thread waits for each write, which also delays slot moves. So news of other nodes share a write.
+constexpr Millis kSaveNews{100};
+constexpr Millis kSaveAgain{250};
+
+bool is_vote_or_ballot(const Effect& effect) {
+  const auto* send = std::get_if<SendMessage>(&effect);
+  if (send == nullptr) return false;
+  const bus::MessageType type = send->message->header.type;
+  return type == bus::MessageType::kFailoverAuthRequest || type == bus::MessageType::kFailoverAuthAck ||
+         type == bus::MessageType::kElectorate || type == bus::MessageType::kClaim;
+}
+
+}  // namespace
+
+std::optional<std::vector<Effect>> Promises::without_disk() const {
+  if (claim_) return std::nullopt;
+  std::vector<Effect> harmless = effects_;
+  std::erase_if(harmless, is_vote_or_ballot);
+  return harmless;
+}
+
+void StateFiles::note_news() {
+  save_soon();
+  step_->changed(Urgency::kSoon);
+}
+
+void StateFiles::note_ended_move() {
+  prune_state_file_later();
+  step_->changes.note_topology();
+  step_->changed(Urgency::kNow);
+}
+
+void StateFiles::save_now() {
+  save_nodes_conf();
+  step_->changed(Urgency::kNow);
+}
+
+void StateFiles::save_state_file_with_nodes() {
+  save_state_file();
+  if (due_.soon || nodes_.has_unsaved()) save_nodes_conf();
+}
+
+void StateFiles::must_save() {
+  due_.blocks = true;
+  save_now();
+}
+
+void StateFiles::restore(const PersistedData& stored) {
+  due_.nodes_conf = stored.fresh;
+  saved_shards_ = stored.own.shards;
+}
+
+void StateFiles::on_event(const DiskStatus& e) {
+  const std::optional<Error> failure = e.error.empty() ? std::nullopt : std::optional(Error{e.error});
+  if (std::exchange(failure_, failure) == failure) return;
+  saved_at_ = now();
+  step_->changed(Urgency::kNow);
+  if (can_save()) return step_->notice("The cluster state is saved again.");
+  step_->log(
+      LogLevel::kWarning,
+      fmt::format("StateNotSaved: {}. This node serves on. It neither votes nor stands for election until it can save.",
+                  e.error));
+  election_.cancel();
+  lists_.proposal.active = false;
+}
+
+void StateFiles::schedule_delayed_writes() {
+  if (!can_save()) {
+    due_.nodes_conf = due_.state_file = due_.blocks || now() >= *saved_at_ + kSaveAgain;
+    return;
+  }
+  if (due_.later && !later_since_) later_since_ = now();
+  if (later_since_ && now() - *later_since_ >= kSaveLater) save_nodes_conf();
+  if (!due_.soon) return;
+  const Micros pause = std::clamp<Micros>(10 * nodes_.pace(), kSaveNews, kSaveLater);
+  if (saved_at_ && now() < *saved_at_ + pause) return step_->wake_at(*saved_at_ + pause);
+  save_nodes_conf();
+}
+
+// After a restart, nodes.conf does not show the shard of a node that follows no primary.
+std::vector<NodeId> StateFiles::shard_members() const {
+  std::vector<NodeId> ids;
+  for (const Node* n : nodes_) {
+    if (n != self_ && n->primary == nullptr && n->shard_id == own_.shard_id) ids.push_back(n->id);
+  }
+  return ids;
+}
+
+std::vector<std::pair<NodeId, NodeId>> StateFiles::shards_to_remember() const {
+  std::set<NodeId> shards;
+  for (const Node* n : nodes_) {
+    if (n->is_primary() && !n->owns_slots() && !n->shard_id.is_null()) shards.insert(n->shard_id);
+  }
+  // An open vote about a dead primary of an unknown shard would count against every primary.
+  for (const bus::OpenVote& vote : acceptor_.votes()) {
+    if (const Node* n = nodes_.find(vote.primary); n != nullptr && !n->shard_id.is_null()) shards.insert(n->shard_id);
+  }
+  std::vector<std::pair<NodeId, NodeId>> out;
+  for (const Node* n : nodes_) {
+    if (n != self_ && shards.contains(n->shard_id)) out.emplace_back(n->id, n->shard_id);
+  }
+  return out;
+}
+
+void StateFiles::write_state_file() {
+  OwnState state{own_};
+  state.shard_members = shard_members();
+  state.shards = saved_shards_ = shards_to_remember();
+  state.roots = roots_.roots_to_store();
+  state.electorate = electorate_.state();
+  acceptor_.store(state);
+  step_->fx.persist.add({.kind = PersistFile::Kind::kOwn, .text = print_own_file(state)});
+}
+
+void StateFiles::write_nodes_conf() {
+  step_->fx.persist.add({.kind = PersistFile::Kind::kNodesConf, .text = snapshots_.nodes_conf_text()});
+  due_.later = due_.soon = false;
+  nodes_.note_saved();
+  later_since_.reset();
+  saved_at_ = now();
+}
+
+void StateFiles::end_step() {
+  schedule_delayed_writes();
+  if (due_.nodes_conf && !due_.state_file) due_.state_file = saved_shards_ != shards_to_remember();
+  if (due_.pruning && (due_.nodes_conf || due_.state_file)) {
+    due_.nodes_conf = due_.state_file = true;
+    due_.pruning = false;
+  }
+  // The process may end between the two files. So a promotion saves its data generation before its role, and any
+  // other step saves the epoch before a voter list that came with it.
+  const bool is_promoted =
+      std::ranges::any_of(step_->promises, [](const Effect& e) { return std::holds_alternative<PromoteSelf>(e); });
+  if (due_.state_file && is_promoted) write_state_file();
+  if (due_.nodes_conf) write_nodes_conf();
+  if (due_.state_file && !is_promoted) write_state_file();
+  if (!step_->fx.persist.empty()) delay_.note_save(now());
+  if (due_.blocks) step_->fx.after_persist.mark_claim();
+  due_.nodes_conf = due_.state_file = due_.blocks = false;
+}
+
+}  // namespace guccho::cluster

@@ -1,0 +1,86 @@
+// Decides when nodes.conf and the state file are written, and makes their text at the end of a step.
+//
+// States:    the disk works, or its last write has failed. A failed write is repeated every 250 ms.
+// No disk:   the node still serves and gossips, and gives up what others have taken. It promises nothing, so it does
+//            not vote, stand for election, change the voter list, or take an epoch or a slot.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "node/cluster/context.h"
+#include "node/cluster/files/disk_delay.h"
+#include "node/cluster/persisted.h"
+
+namespace guccho::cluster {
+
+class StateFiles : Context {
+ public:
+  using Context::Context;
+
+  bool can_save() const { return !failure_; }
+  // Returns why the last write has failed. The node must be unable to save.
+  const std::string& error() const { return failure_->text; }
+  // Returns by how much this node's writes are slower than those of a healthy disk.
+  Millis disk_delay() const { return delay_.get(); }
+  bool has_unsaved_news() const { return due_.soon; }
+  bool will_save_state_file() const { return due_.state_file; }
+
+  // --- Changes that a crash may lose ---
+  // nodes.conf is written within a second.
+  void save_later() { due_.later = true; }
+  // nodes.conf is written within 100 ms, or within a second in a large cluster.
+  void save_soon() { due_.soon = true; }
+  // This node has heard a fact that is already on another node's disk.
+  void note_news();
+  // The state file lists something that has ended. The entry may go only after nodes.conf has the outcome.
+  void prune_state_file_later() { due_.pruning = due_.later = true; }
+  void note_ended_move();
+
+  // --- Writes in this step. If one fails, the node drops the step's votes and goes on. ---
+  void save_nodes_conf() { due_.nodes_conf = true; }
+  void save_state_file() { due_.state_file = true; }
+  // Writes nodes.conf, and publishes a view.
+  void save_now();
+  // The state file names nodes and their slots, so a restart must find those in nodes.conf.
+  void save_state_file_with_nodes();
+
+  // --- Writes in this step. If one fails, the node takes no further step until it succeeds. ---
+  // This node has taken a role, an epoch or slots, or has obeyed an order.
+  void must_save();
+  // This node has begun a data generation or a move, or has adopted a voter list.
+  void must_save_state_file() { due_.state_file = due_.blocks = true; }
+
+  void restore(const PersistedData& stored);
+  void on_event(const DiskStatus& e);
+  void begin_step() { delay_.note_step(now()); }
+  // Adds the files that are due to the effects of the step.
+  void end_step();
+
+ private:
+  struct Due {
+    bool nodes_conf = false;
+    bool state_file = false;
+    bool blocks = false;  // see Promises::mark_claim
+    bool later = false;
+    bool soon = false;
+    bool pruning = false;
+  };
+
+  void schedule_delayed_writes();
+  std::vector<NodeId> shard_members() const;
+  std::vector<std::pair<NodeId, NodeId>> shards_to_remember() const;
+  void write_state_file();
+  void write_nodes_conf();
+
+  Due due_;
+  std::optional<Error> failure_;
+  DiskDelay delay_;
+  std::optional<Instant> saved_at_;
+  std::optional<Instant> later_since_;
+  std::vector<std::pair<NodeId, NodeId>> saved_shards_;
+};
+
+}  // namespace guccho::cluster
