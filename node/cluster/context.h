@@ -7,14 +7,13 @@
 #include <experimental/propagate_const>
 
 #include "node/cluster/common/current_step.h"
+#include "node/cluster/common/node_table.h"
 #include "node/cluster/config.h"
-#include "node/cluster/state/node.h"
 
 namespace guccho::cluster {
 
 struct Core;
 class Acceptor;
-class Admission;
 class Answers;
 class Arrivals;
 class Availability;
@@ -37,7 +36,6 @@ class ForgottenVotes;
 class Generations;
 class GossipChoice;
 class GossipIntake;
-class Handshakes;
 class Heartbeats;
 class InSyncReplicas;
 class Incarnations;
@@ -48,7 +46,6 @@ class ListAgreement;
 class LostWrites;
 class ManualFailovers;
 class Membership;
-class Messenger;
 class MoveChecks;
 class MoveNews;
 class NextList;
@@ -72,7 +69,6 @@ class Roots;
 class RosterChecks;
 class Rosters;
 class ShardWaits;
-class Shards;
 class Siblings;
 class SlotOwners;
 class SlotRequests;
@@ -103,15 +99,17 @@ struct Context {
 
   const Config& config_;
   Pointer<CurrentStep> step_;
-  Node* const self_;
+  Pointer<NodeTable> nodes_;
+  const Node* const self_;
 
   Pointer<StateFiles> files_;
+  Pointer<Membership> membership_;
+  Pointer<Links> links_;
 
   // No protocol owns these parts and rules yet.
   Voters& voters_;
   Acceptor& acceptor_;
   BusTiming& timing_;
-  Shards& shards_;
   MoveChecks& move_checks_;
   RosterChecks& roster_checks_;
   Copies& copies_;
@@ -119,14 +117,10 @@ struct Context {
   Siblings& siblings_;
   FitnessChecks& fitness_;
   ClusterDigests& digests_;
-  Messenger& messenger_;
   GossipChoice& gossip_choice_;
   Heartbeats& heartbeats_;
   Suspicions& suspicions_;
   Answers& answers_;
-  Links& links_;
-  Admission& admission_;
-  Handshakes& handshakes_;
   Incarnations& incarnations_;
   FlatBus& flat_bus_;
   LostWrites& lost_writes_;
@@ -175,7 +169,6 @@ struct Context {
   Snapshots& snapshots_;
   StepCheck& step_check_;
   Candidacy& election_;
-  Membership& nodes_;
   SlotOwners& slots_;
   FailureDetector& failures_;
   OwnRecords& own_;

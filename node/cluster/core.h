@@ -31,24 +31,21 @@
 #include "node/cluster/health/relief.h"
 #include "node/cluster/health/shard_wait.h"
 #include "node/cluster/health/state.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/digests.h"
 #include "node/cluster/messages/gossip_choice.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
-#include "node/cluster/peers/admission.h"
 #include "node/cluster/peers/answers.h"
 #include "node/cluster/peers/failure.h"
 #include "node/cluster/peers/flat_bus.h"
-#include "node/cluster/peers/handshake.h"
 #include "node/cluster/peers/incarnation.h"
-#include "node/cluster/peers/links.h"
 #include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/copy_age.h"
 #include "node/cluster/queries/fitness.h"
 #include "node/cluster/queries/move_checks.h"
 #include "node/cluster/queries/roster_checks.h"
-#include "node/cluster/queries/shards.h"
 #include "node/cluster/queries/siblings.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/voters.h"
@@ -78,10 +75,11 @@ struct Core : CoreState {
   using CoreState::CoreState;
 
   StateFiles files{*this};
+  Membership membership{*this};
+  Links links{*this};
   Voters voters{*this};
   Acceptor acceptor{*this};
   BusTiming timing{*this};
-  Shards shards{*this};
   MoveChecks move_checks{*this};
   RosterChecks roster_checks{*this};
   Copies copies{*this};
@@ -89,14 +87,10 @@ struct Core : CoreState {
   Siblings siblings{*this};
   FitnessChecks fitness{*this};
   ClusterDigests digests{*this};
-  Messenger messenger{*this};
   GossipChoice gossip_choice{*this};
   Heartbeats heartbeats{*this};
   Suspicions suspicions{*this};
   Answers answers{*this};
-  Links links{*this};
-  Admission admission{*this};
-  Handshakes handshakes{*this};
   Incarnations incarnations{*this};
   FlatBus flat_bus{*this};
   LostWrites lost_writes{*this};

@@ -15,12 +15,14 @@ constexpr Millis kDiskHungAfter{5000};
 Context::Context(Core& core)
     : config_(core.config),
       step_(&core.step),
-      self_(core.self),
+      nodes_(&core.nodes),
+      self_(&core.nodes.self()),
       files_(&core.files),
+      membership_(&core.membership),
+      links_(&core.links),
       voters_(core.voters),
       acceptor_(core.acceptor),
       timing_(core.timing),
-      shards_(core.shards),
       move_checks_(core.move_checks),
       roster_checks_(core.roster_checks),
       copies_(core.copies),
@@ -28,14 +30,10 @@ Context::Context(Core& core)
       siblings_(core.siblings),
       fitness_(core.fitness),
       digests_(core.digests),
-      messenger_(core.messenger),
       gossip_choice_(core.gossip_choice),
       heartbeats_(core.heartbeats),
       suspicions_(core.suspicions),
       answers_(core.answers),
-      links_(core.links),
-      admission_(core.admission),
-      handshakes_(core.handshakes),
       incarnations_(core.incarnations),
       flat_bus_(core.flat_bus),
       lost_writes_(core.lost_writes),
@@ -84,7 +82,6 @@ Context::Context(Core& core)
       snapshots_(core.snapshots),
       step_check_(core.step_check),
       election_(core.election),
-      nodes_(core.nodes),
       slots_(core.slots),
       failures_(core.failures),
       own_(core.own),
@@ -141,28 +138,21 @@ Effects Member::step(Instant now, UnixMillis wall, const Event& event) {
 }
 
 std::vector<Effect> Member::signs_of_life(Micros waited) const {
-  std::vector<Effect> signs;
-  if (waited >= kDiskHungAfter) return signs;
-  const auto alive = std::make_shared<const bus::Message>(
-      bus::Message{.header = {.type = bus::MessageType::kAlive, .sender = core_->self->id}});
-  for (const Node* n : core_->nodes) {
-    if (n->link_open && n->version.knows_healing()) signs.emplace_back(SendMessage{n->link, alive});
-  }
-  return signs;
+  return waited < kDiskHungAfter ? core_->links.signs_of_life() : std::vector<Effect>();
 }
 
 bool Member::knows(const NodeId& id) const {
   const Node* node = core_->nodes.find(id);
-  return node != nullptr && node != core_->self && !node->in_handshake();
+  return node != nullptr && node->is_peer();
 }
 
 bool Member::leads_into_shard(LinkId link) const {
-  const Node* node = core_->nodes.at_link(link);
-  return node != nullptr && core_->shards.is_shard_peer(*node);
+  const Node* node = core_->links.node_at(link);
+  return node != nullptr && core_->nodes.is_shard_peer(*node);
 }
 
 NodeId Member::target_of(LinkId link) const {
-  const Node* node = core_->nodes.at_link(link);
+  const Node* node = core_->links.node_at(link);
   return node != nullptr ? node->id : NodeId();
 }
 

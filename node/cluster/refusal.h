@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "node/base/result.h"
+#include "node/base/types.h"
 
 namespace guccho::cluster {
 
@@ -48,6 +49,10 @@ using Answer = OrRefusal<std::string>;
 
 [[nodiscard]] inline std::unexpected<Refusal> refuse(Refusal::Kind kind, std::string text) {
   return std::unexpected(Refusal{{std::move(text)}, kind});
+}
+
+[[nodiscard]] inline std::unexpected<Refusal> refuse_unknown(const NodeId& id) {
+  return refuse(Refusal::Kind::kUnknownNode, "ERR Unknown node " + id.str());
 }
 
 }  // namespace guccho::cluster

@@ -16,6 +16,11 @@
 
 namespace guccho::cluster {
 
+// Returns the first instant at which a timeout that ends at `time` has passed.
+inline Instant just_after(Instant time) {
+  return time + Micros(1);
+}
+
 struct CurrentStep {
   Rng rng;
   const uint32_t incarnation = static_cast<uint32_t>(rng.next()) | 1U;  // of this process

@@ -8,7 +8,7 @@
 
 namespace guccho::cluster {
 
-// When a view must be published for a change. kSoon means at once, but no sooner than Membership::pace() after the last
+// When a view must be published for a change. kSoon means at once, but no sooner than NodeTable::pace() after the last
 // view.
 enum class Urgency { kNone, kRefresh, kTick, kSoon, kNow };
 

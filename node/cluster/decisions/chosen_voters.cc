@@ -5,11 +5,10 @@
 #include <set>
 #include <tuple>
 
+#include "node/cluster/links/links.h"
 #include "node/cluster/quorum/voter_list.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/failure_detector.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node_facts.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/state/voter_register.h"
 
@@ -30,14 +29,15 @@ bool is_older_or_foreign(const Node& n) {
 }  // namespace
 
 bool ChosenVoters::holds_our_list(const Node& n) const {
-  return &n == self_ || (n.generation_heard && is_reachable(n) && !n.own.unsure && voters_.names_our_list(n.own));
+  return &n == self_ ||
+         (n.generation_heard && links_->is_reachable(n) && !n.own.unsure && voters_.names_our_list(n.own));
 }
 
 // The primaries of the other cluster have a list of their own, or are so many that they take no list over.
 bool ChosenVoters::has_joined_another_cluster() {
   size_t without_list = 0;
-  for (const Node* n : nodes_) {
-    if (!slot_primary(*n) || !n->own.meant) continue;
+  for (const Node* n : *nodes_) {
+    if (!is_slot_owner(*n) || !n->own.meant) continue;
     if (voters_.has_another_founder(*n)) return true;
     without_list += n->own.electorate_tag == 0 ? 1 : 0;
   }
@@ -46,7 +46,7 @@ bool ChosenVoters::has_joined_another_cluster() {
 
 bool ChosenVoters::needs_classic_voters() {
   const auto needs = [](const Node* n) { return is_older_or_foreign(*n) || n->placement.wants_classic; };
-  return std::ranges::any_of(nodes_, needs) || has_joined_another_cluster();
+  return std::ranges::any_of(*nodes_, needs) || has_joined_another_cluster();
 }
 
 bool ChosenVoters::has_seat(const Node& n) const {
@@ -56,11 +56,11 @@ bool ChosenVoters::has_seat(const Node& n) const {
 // The nodes of a shard without slots are about to be removed, perhaps all at once.
 std::vector<Nominee> ChosenVoters::nominees_of() const {
   std::vector<Nominee> nominees;
-  for (const Node* n : nodes_) {
-    const bool is_away = !is_reachable(*n);
+  for (const Node* n : *nodes_) {
+    const bool is_away = !links_->is_reachable(*n);
     const bool serves = (n->primary != nullptr ? *n->primary : *n).owns_slots();
     if (!has_place(*n) || !(is_away ? has_seat(*n) : serves)) continue;
-    nominees.push_back({n->id, n->zone, n->placement.machine, slot_primary(*n), is_away});
+    nominees.push_back({n->id, n->zone, n->placement.machine, is_slot_owner(*n), is_away});
   }
   return nominees;
 }
@@ -74,7 +74,7 @@ bool ChosenVoters::has_settled(const VoterChoice& choice) {
 bool ChosenVoters::may_worsen_balance(const VoterChoice& choice) const {
   std::set<std::string_view> zones;
   bool knows_all_places = true;
-  for (const Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (!n->zone.empty()) zones.insert(n->zone);
     knows_all_places &= !has_seat(*n) || has_place(*n);
   }
@@ -83,10 +83,11 @@ bool ChosenVoters::may_worsen_balance(const VoterChoice& choice) const {
 
 // A voter may return soon, or an election may be under way.
 bool ChosenVoters::is_unsettled() const {
-  if (std::ranges::any_of(nodes_, [&](const Node* n) { return n->own.stands && is_reachable(*n); })) return true;
-  return std::ranges::any_of(nodes_, [&](const Node* n) {
+  if (std::ranges::any_of(*nodes_, [&](const Node* n) { return n->own.stands && links_->is_reachable(*n); }))
+    return true;
+  return std::ranges::any_of(*nodes_, [&](const Node* n) {
     const bool stays_away = n->failed() && failures_.failed_for(*n) > kSeatKept * config_.node_timeout;
-    return has_seat(*n) && !is_reachable(*n) && !stays_away;
+    return has_seat(*n) && !links_->is_reachable(*n) && !stays_away;
   });
 }
 
@@ -112,7 +113,7 @@ VoterList ChosenVoters::with_seat_changed(const NodeId& id) const {
 VoterList ChosenVoters::step_towards(const std::vector<NodeId>& target) const {
   const bool adds = electorate_.list().voters.size() <= target.size();
   std::vector<const Node*> due;
-  for (const Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     const bool is_wanted = std::ranges::binary_search(target, n->id);
     if (is_wanted != has_seat(*n) && is_wanted == adds && (!adds || holds_our_list(*n))) due.push_back(n);
   }
@@ -121,22 +122,22 @@ VoterList ChosenVoters::step_towards(const std::vector<NodeId>& target) const {
     size_t in_zone = 0;
     size_t on_machine = 0;
     for (const NodeId& id : electorate_.list().voters) {
-      in_zone += nodes_.find(id)->zone == n->zone ? 1 : 0;
-      on_machine += nodes_.find(id)->placement.machine == n->placement.machine ? 1 : 0;
+      in_zone += nodes_->find(id)->zone == n->zone ? 1 : 0;
+      on_machine += nodes_->find(id)->placement.machine == n->placement.machine ? 1 : 0;
     }
-    return std::tuple(!is_reachable(*n), in_zone, on_machine);
+    return std::tuple(!links_->is_reachable(*n), in_zone, on_machine);
   };
   return with_seat_changed((adds ? std::ranges::min(due, {}, surplus) : std::ranges::max(due, {}, surplus))->id);
 }
 
 std::optional<VoterList> ChosenVoters::keep_chosen() {
   const std::vector<NodeId>& voters = electorate_.list().voters;
-  const auto forgotten = std::ranges::find_if(voters, [&](const NodeId& id) { return !nodes_.contains(id); });
+  const auto forgotten = std::ranges::find_if(voters, [&](const NodeId& id) { return !nodes_->contains(id); });
   if (voters.size() - (forgotten != voters.end() ? 1 : 0) < kMinVoters) {
-    for (const Node* n : nodes_) {
+    for (const Node* n : *nodes_) {
       if (voters.size() > 1 && !has_seat(*n) && holds_our_list(*n)) return with_seat_changed(n->id);
     }
-    return nodes_.size() > voters.size() && voters.size() > 1 ? std::optional(VoterList()) : std::nullopt;
+    return nodes_->size() > voters.size() && voters.size() > 1 ? std::optional(VoterList()) : std::nullopt;
   }
   if (forgotten != voters.end()) return with_seat_changed(*forgotten);
   const VoterChoice choice = choose_voters(nominees_of());
@@ -148,9 +149,9 @@ std::optional<VoterList> ChosenVoters::keep_chosen() {
 std::optional<VoterList> ChosenVoters::return_to_classic() {
   if (voters_.is_small_list() || has_joined_another_cluster()) return std::nullopt;
   size_t present = 0;
-  for (const Node* n : nodes_) {
-    if (is_older_or_foreign(*n) && (has_seat(*n) || slot_primary(*n))) return std::nullopt;
-    present += slot_primary(*n) && holds_our_list(*n) ? 1 : 0;
+  for (const Node* n : *nodes_) {
+    if (is_older_or_foreign(*n) && (has_seat(*n) || is_slot_owner(*n))) return std::nullopt;
+    present += is_slot_owner(*n) && holds_our_list(*n) ? 1 : 0;
   }
   if (!voters_.wants_primaries()) {
     VoterList plain = chosen_list(electorate_.list().voters);
@@ -173,7 +174,7 @@ bool ChosenVoters::may_begin_to_choose() {
   const VoterChoice choice = choose_voters(nominees_of());
   const bool is_better = choice.survives != FailureDomain::kNode || voters_.voter_count() > kMostClassicVoters;
   return has_settled(choice) && is_better &&
-         std::ranges::all_of(nodes_, [&](const Node* n) { return n->in_handshake() || holds_our_list(*n); });
+         std::ranges::all_of(*nodes_, [&](const Node* n) { return n->in_handshake() || holds_our_list(*n); });
 }
 
 std::optional<VoterList> ChosenVoters::next_chosen_list() {

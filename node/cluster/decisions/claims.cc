@@ -12,8 +12,8 @@
 #include <fmt/core.h>
 
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/links/links.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
 #include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/queries/move_checks.h"
 #include "node/cluster/quorum/voters.h"
@@ -22,9 +22,7 @@
 #include "node/cluster/state/bus_state.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/move_state.h"
-#include "node/cluster/state/node_facts.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
 
@@ -82,22 +80,22 @@ void Claims::announce(const Round& round) {
   slots |= SlotSet::of(claim.kept);
   ownership_.learn_owners(
       {.owners = {{claim.epoch, claim.to, std::make_shared<const SlotSet>(slots)}}, .claims = {}, .votes = {}});
-  bus::Ledger ledger = messenger_.make_ledger();
+  bus::Ledger ledger = acceptor_.ledger();
   ledger.claims.insert(ledger.claims.end(), round.told().claims.begin(), round.told().claims.end());
   ledger.votes.insert(ledger.votes.end(), round.told().votes.begin(), round.told().votes.end());
   if (claim.to == self_->id) acceptor_.inherit_promises(ledger);
-  for (Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n == self_ || !n->version.knows_claims()) continue;
-    messenger_.send_to(*n, {.header = messenger_.make_header(bus::MessageType::kClaim, n),
-                            .body = bus::ClaimBody{.claim = claim, .ledger = ledger}});
+    links_->send(*n, {.header = links_->make_header(bus::MessageType::kClaim, n),
+                      .body = bus::ClaimBody{.claim = claim, .ledger = ledger}});
   }
 }
 
 // If all voters asked each other whenever the source is slow, their messages would make it slower still.
 Millis Claims::patience_with_source(const bus::Claim& claim) {
-  const Node* source = nodes_.find(claim.from);
-  return bus_.is_flat && source != nullptr && source != self_ && is_reachable(*source) ? timing_.peer_timeout()
-                                                                                       : Millis(0);
+  const Node* source = nodes_->find(claim.from);
+  return bus_.is_flat && source != nullptr && source != self_ && links_->is_reachable(*source) ? timing_.peer_timeout()
+                                                                                               : Millis(0);
 }
 
 // Replicas of the two nodes are asked too, so that a candidate among them gives way.
@@ -106,9 +104,8 @@ void Claims::ask_voters(Round& round) {
   const Millis patience = patience_with_source(claim);
   if (now() >= round.ask_at() + patience) {
     round.ask_again_at(now() + timing_.repeat_period(kAskForClaimAgain));
-    for (Node* n : nodes_) {
-      if (n != self_ && (voters_.is_voter(*n) || is_of_shards(*n, claim)))
-        messenger_.send_claim_message(*n, Step::kAsk, claim);
+    for (const Node* n : *nodes_) {
+      if (n != self_ && (voters_.is_voter(*n) || is_of_shards(*n, claim))) links_->send_claim(*n, Step::kAsk, claim);
     }
   }
   step_->wake_at(round.ask_at() + patience);
@@ -187,9 +184,9 @@ void Claims::review() {
   }
 }
 
-void Claims::on_claim_request(Node& sender, const bus::Claim& claim) {
+void Claims::on_claim_request(const Node& sender, const bus::Claim& claim) {
   move_news_.note_claim(claim);
-  messenger_.send_claim_message(sender, judge_claim(claim), claim);
+  links_->send_claim(sender, judge_claim(claim), claim);
 }
 
 void Claims::on_claim_answer(const Node& sender, const bus::Message& m) {

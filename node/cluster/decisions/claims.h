@@ -18,7 +18,7 @@ class Claims : Context {
   std::optional<Answer> begin_hand_over(RequestId request, const bus::Claim& claim);
   // After each event.
   void review();
-  void on_claim_request(Node& sender, const bus::Claim& claim);
+  void on_claim_request(const Node& sender, const bus::Claim& claim);
   void on_claim_answer(const Node& sender, const bus::Message& m);
   void close_votes(const NodeId& candidate, CurrentEpoch epoch);
 

@@ -6,7 +6,7 @@
 
 #include "node/cluster/decisions/election_timing.h"
 #include "node/cluster/files/state_files.h"
-#include "node/cluster/messages/messenger.h"
+#include "node/cluster/links/links.h"
 #include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/copy_age.h"
@@ -18,8 +18,6 @@
 #include "node/cluster/state/bus_state.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node_facts.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/state/voter_register.h"
@@ -63,7 +61,7 @@ const char* Election::reason_not_to_stand() {
   if (election_.is_withdrawn(now()) || acceptor_.claim_about(self_->primary->id) != nullptr) {
     return "ClaimOpen: a move of the primary's slots is being decided";
   }
-  Node& primary = *self_->primary;
+  const Node& primary = *self_->primary;
   if (roster_checks_.is_non_member() && !manual_.accepts_loss && (forced() || primary.failed())) {
     return "NoMember: this replica may lack acknowledged writes. The primary or a member must come back; or an "
            "administrator sends CLUSTER FAILOVER FORCE ACCEPT-LOSS";
@@ -95,9 +93,9 @@ void Election::report(const char* reason) {
   step_->notice(fmt::format("Currently unable to failover: {}", reason));
 }
 
-void Election::send_request(Node& voter) {
-  if (voter.in_handshake() || !voter.link_open) return;
-  bus::Message m{.header = messenger_.make_header(bus::MessageType::kFailoverAuthRequest, &voter),
+void Election::send_request(const Node& voter) {
+  if (voter.in_handshake() || !links_->is_open(voter)) return;
+  bus::Message m{.header = links_->make_header(bus::MessageType::kFailoverAuthRequest, &voter),
                  .body = bus::EmptyBody{}};
   // The epoch that we stand in, also when the cluster has moved on: a vote of another epoch must not count here.
   m.header.current_epoch = election_.epoch();
@@ -106,12 +104,12 @@ void Election::send_request(Node& voter) {
   if (m.header.own->needed_silence_s != 0 && !voter.version.knows_healing()) return;
   if (forced()) m.header.message_flags |= bus::kMessageForceAck;
   if (election_.standing() != bus::Standing() && voter.version.knows_claims()) {
-    bus::ClaimBody body{.ledger = messenger_.make_ledger(), .standing = election_.standing()};
+    bus::ClaimBody body{.ledger = acceptor_.ledger(), .standing = election_.standing()};
     body.ledger.rosters.push_back(
         {.primary = self_->id, .epoch = ConfigEpoch(election_.epoch().value), .members = {election_.predecessor()}});
     m.body = std::move(body);
   }
-  messenger_.send_message(voter.link, std::move(m));
+  links_->send(links_->link_of(voter), std::move(m));
 }
 
 // A request or its answer may be lost with a connection, or come before the FAIL that makes it good. Guccho voters take
@@ -125,7 +123,7 @@ void Election::ask_again() {
   }
   e.note_asked(now());
   step_->wake_at(now() + timing_.repeat_period(kAskAgain));
-  for (Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     const bool answered = votes_.has_accepted(n->id) || votes_.has_refused(n->id);
     if (n != self_ && n->is_guccho() && voters_.is_voter(*n) && !answered) send_request(*n);
   }
@@ -147,11 +145,11 @@ void Election::ask_for_votes() {
     votes_.add_acceptance(self_->id);
   }
   step_->wake_at(now() + timing_.repeat_period(kAskAgain));
-  for (Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n != self_ && (!bus_.is_flat || voters_.is_voter(*n) || are_of_one_shard(*self_, *n))) send_request(*n);
   }
   if (!bus_.is_flat) return;
-  for (Node* n : election_timing_.next_candidates()) {
+  for (const Node* n : election_timing_.next_candidates()) {
     if (!voters_.is_voter(*n)) send_request(*n);
   }
 }
@@ -176,13 +174,13 @@ void Election::count_votes() {
   // What it was asked for must still be so: the primary has failed, or it waits for us.
   if (!forced() && (self_->primary == nullptr || !self_->primary->failed() || copies_.primary_is_back_with_more()))
     return;
-  if (self_->config_epoch.value < e.epoch().value) self_->config_epoch = ConfigEpoch(e.epoch().value);
+  if (self_->config_epoch.value < e.epoch().value) nodes_->set_config_epoch(*self_, ConfigEpoch(e.epoch().value));
   acceptor_.note_win(e.epoch());
   step_->count("guccho_cluster_elections_won_total");
   roles_.take_over("Failover election won: this node is the primary now.");
 }
 
-void Election::on_auth_ack(Node& sender, const bus::Message& m) {
+void Election::on_auth_ack(const Node& sender, const bus::Message& m) {
   const bus::Header& h = m.header;
   Candidacy& e = election_;
   if (const auto* body = std::get_if<bus::ClaimBody>(&m.body); body != nullptr && e.has_asked()) {

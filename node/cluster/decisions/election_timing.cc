@@ -6,13 +6,13 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/links/links.h"
 #include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/queries/siblings.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/bus_state.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
 
 namespace guccho::cluster {
 namespace {
@@ -42,7 +42,7 @@ constexpr Millis kOutrunAfter{200};
 
 bool awaits_election(const Node& primary) {
   const auto may_stand = [](const Node* r) { return !r->has(kUnreachable) && !r->has(bus::kFlagNoFailover); };
-  return primary.has(kUnreachable) && slot_primary(primary) && std::ranges::any_of(primary.replicas, may_stand);
+  return primary.has(kUnreachable) && is_slot_owner(primary) && std::ranges::any_of(primary.replicas, may_stand);
 }
 
 }  // namespace
@@ -53,7 +53,7 @@ uint32_t ElectionTiming::count_shards_ahead() const {
   const auto has_just_asked = [&](const Node* r) { return r->stood_at && now() - *r->stood_at < kShardTurn; };
   uint32_t ahead = 0;
   uint32_t asking = 0;
-  for (const Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n == self_->primary) break;  // the nodes are in the order of their IDs
     if (!awaits_election(*n)) continue;
     ++ahead;
@@ -82,7 +82,7 @@ Millis ElectionTiming::election_delay(uint32_t rank) {
     redis |= !r->is_guccho() && !r->failed();
   }
   // A Redis voter must have heard of the FAIL from somebody before our request comes: it is not asked again.
-  redis |= std::any_of(nodes_.begin(), nodes_.end(),
+  redis |= std::any_of(nodes_->begin(), nodes_->end(),
                        [&](const Node* n) { return voters_.is_voter(*n) && n->is_redis() && !n->failed(); });
   if (alone && !redis) return Millis{0};
   const Millis first = std::clamp(std::chrono::ceil<Millis>(bus_.round_trip * 2), kMinFirst, kMaxFirst);
@@ -94,17 +94,17 @@ Millis ElectionTiming::election_delay(uint32_t rank) {
 // Older voters refuse in silence, so only time tells that an attempt has failed.
 bool ElectionTiming::all_voters_refuse_openly() {
   return std::ranges::none_of(
-      nodes_, [&](const Node* n) { return n->version.lacks_healing() && voters_.is_voter(*n) && !n->failed(); });
+      *nodes_, [&](const Node* n) { return n->version.lacks_healing() && voters_.is_voter(*n) && !n->failed(); });
 }
 
 // Another shard's election or a move has taken the epoch or a later one. A Redis voter would refuse an early retry.
 bool ElectionTiming::is_outrun() {
   const auto has_taken_it = [&](const Node* n) {
-    return slot_primary(*n) && n->config_epoch.value >= election_.epoch().value;
+    return is_slot_owner(*n) && n->config_epoch.value >= election_.epoch().value;
   };
   const auto is_redis_voter = [&](const Node* n) { return voters_.is_voter(*n) && n->is_redis(); };
-  return now() - election_.start() >= kOutrunAfter && std::ranges::any_of(nodes_, has_taken_it) &&
-         std::ranges::none_of(nodes_, is_redis_voter);
+  return now() - election_.start() >= kOutrunAfter && std::ranges::any_of(*nodes_, has_taken_it) &&
+         std::ranges::none_of(*nodes_, is_redis_voter);
 }
 
 void ElectionTiming::end_failed_attempt(const Round& votes) {
@@ -145,8 +145,8 @@ void ElectionTiming::begin_attempt(bool is_forced) {
                             std::chrono::ceil<Millis>(e.start() - now()).count(), rank,
                             data_.replication.offset.value));
   // Siblings need our offset to know their rank.
-  for (Node* r : siblings_.electable()) {
-    if (r->link_open) heartbeats_.send_heartbeat(r->link, bus::MessageType::kPong, r);
+  for (const Node* r : siblings_.electable()) {
+    if (links_->is_open(*r)) heartbeats_.send_heartbeat(links_->link_of(*r), bus::MessageType::kPong, r);
   }
 }
 
@@ -162,10 +162,10 @@ void ElectionTiming::update_ranks() {
   }
 }
 
-std::vector<Node*> ElectionTiming::next_candidates() const {
-  std::vector<Node*> candidates;
+std::vector<const Node*> ElectionTiming::next_candidates() const {
+  std::vector<const Node*> candidates;
   uint32_t shards = 0;
-  for (const Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (!awaits_election(*n) || n->id <= self_->primary->id) continue;
     candidates.insert(candidates.end(), n->replicas.begin(), n->replicas.end());
     if (++shards == kOverlappingElections) break;

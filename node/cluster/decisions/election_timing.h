@@ -13,7 +13,7 @@ class ElectionTiming : Context {
   using Context::Context;
 
   // The replicas of the failed shards whose turns follow that of this shard.
-  std::vector<Node*> next_candidates() const;
+  std::vector<const Node*> next_candidates() const;
   // Ends an attempt that has failed, and makes sure that one is scheduled.
   void schedule(const Round& votes, bool is_forced);
 

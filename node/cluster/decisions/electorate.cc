@@ -29,16 +29,14 @@
 #include "node/cluster/decisions/list_adoption.h"
 #include "node/cluster/decisions/next_list.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/links/links.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/tally.h"
 #include "node/cluster/quorum/voter_list.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node_facts.h"
 #include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
@@ -59,7 +57,7 @@ bool ListAgreement::has_enough_answers() {
   if (!electorate_.list().joint) return lists_.proposal.answers.size() >= voters_.quorum();
   Tally tally = voters_.tally();
   for (const NodeId& id : lists_.proposal.answers) {
-    if (const Node* n = nodes_.find(id)) tally.add(*n, acceptor_.may_be_deposed(id, acceptor_.votes()));
+    if (const Node* n = nodes_->find(id)) tally.add(*n, acceptor_.may_be_deposed(id, acceptor_.votes()));
   }
   return tally.is_majority();
 }
@@ -72,11 +70,10 @@ ElectorateBody ListAgreement::message(ListStep step) {
 }
 
 // Only the majorities of two neighbouring versions meet, so each change hands the voters' promises on.
-void ListAgreement::send_body(Node& to, ElectorateBody body) {
+void ListAgreement::send_body(const Node& to, ElectorateBody body) {
   if (!can_read(to, body.value)) return;
-  messenger_.send_claim_message(to, bus::ClaimBody::Step::kPromises);
-  messenger_.send_to(to,
-                     {.header = messenger_.make_header(bus::MessageType::kElectorate, &to), .body = std::move(body)});
+  links_->send_claim(to, bus::ClaimBody::Step::kPromises);
+  links_->send(to, {.header = links_->make_header(bus::MessageType::kElectorate, &to), .body = std::move(body)});
 }
 
 // What a voter does with a PREPARE or an ACCEPT; its answer.
@@ -107,8 +104,8 @@ ElectorateBody ListAgreement::answer(const ElectorateBody& q) {
     a.step = ListStep::kAccepted;
     step_->changed(Urgency::kTick);
     // A slot owner may count on what we can vote for (state.cc): it hears at once that this has changed.
-    for (Node* n : nodes_) {
-      if (n != self_ && slot_primary(*n) && n->is_guccho() && voters_.is_voter(*n)) heartbeats_.send_ping(*n);
+    for (const Node* n : *nodes_) {
+      if (n != self_ && is_slot_owner(*n) && n->is_guccho() && voters_.is_voter(*n)) heartbeats_.send_ping(*n);
     }
     return a;
   }
@@ -129,7 +126,7 @@ void ListAgreement::ask(ListStep step) {
     q.accepted_round = lists_.proposal.best_accepted_round;  // 0: the value is ours
     q.accepted_node = lists_.proposal.best_accepted_node;
   }
-  for (Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n != self_ && voters_.is_voter(*n)) send_body(*n, q);
   }
   on_answer(self_->id, answer(q));
@@ -150,7 +147,7 @@ void ListAgreement::propose(const VoterList& value) {
 void ListAgreement::decided() {
   const VoterList list = lists_.proposal.value;
   list_adoption_.adopt(list);
-  for (Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n != self_ && n->is_guccho()) heartbeats_.send_ping(*n);
   }
 }
@@ -224,7 +221,7 @@ void ListAgreement::tick() {
   if (const VoterList next = next_list_.choose(); next.version != 0) propose(next);
 }
 
-void ListAgreement::on_electorate_message(Node& sender, const ElectorateBody& body) {
+void ListAgreement::on_electorate_message(const Node& sender, const ElectorateBody& body) {
   if (!sender.is_guccho() || electorate_.unsure() || !files_->can_save()) return;
   if (body.step != ListStep::kPrepare && body.step != ListStep::kAccept) {
     on_answer(sender.id, body);

@@ -10,12 +10,12 @@ class ListAgreement : Context {
   using Context::Context;
 
   void tick();
-  void on_electorate_message(Node& sender, const bus::ElectorateBody& body);
+  void on_electorate_message(const Node& sender, const bus::ElectorateBody& body);
 
  private:
   bool has_enough_answers();
   bus::ElectorateBody message(bus::ElectorateBody::Step step);
-  void send_body(Node& to, bus::ElectorateBody body);
+  void send_body(const Node& to, bus::ElectorateBody body);
   bus::ElectorateBody answer(const bus::ElectorateBody& q);
   void ask(bus::ElectorateBody::Step step);
   void propose(const bus::VoterList& value);

@@ -4,14 +4,12 @@
 #include <fmt/core.h>
 
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/links/links.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
 #include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/queries/move_checks.h"
-#include "node/cluster/queries/shards.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/bus_state.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/state/voter_register.h"
@@ -26,13 +24,13 @@ constexpr Millis kEpochRound{1000};
 // A new epoch would outweigh a replica that was elected without this node's knowledge, and the writes that it took.
 bool EpochGrants::needs_votes() {
   const bool may_be_replaced =
-      service_.started_as_primary || !shards_.shard_peers(*self_).empty() || shards_.successor_of(*self_) != nullptr;
+      service_.started_as_primary || !nodes_->shard_peers(*self_).empty() || nodes_->successor_of(*self_) != nullptr;
   return self_->owns_slots() && may_be_replaced && move_checks_.can_confirm(*self_, *self_);
 }
 
 void EpochGrants::take_epoch(ConfigEpoch epoch) {
   acceptor_.observe_epoch(CurrentEpoch(epoch.value));
-  self_->config_epoch = epoch;
+  nodes_->set_config_epoch(*self_, epoch);
   round_.reset();
   files_->must_save();
   step_->log(LogLevel::kVerbose, fmt::format("configEpoch collision with another node: ours is {} now", epoch.value));
@@ -58,7 +56,7 @@ void EpochGrants::count_grants() {
 void EpochGrants::ask_for_epoch() {
   if (round_ && now() < round_->ask_at()) return;
   // Several primaries with one epoch ask for different ones.
-  const auto before = std::ranges::count_if(nodes_, [&](const Node* n) {
+  const auto before = std::ranges::count_if(*nodes_, [&](const Node* n) {
     return n->is_primary() && n->config_epoch == self_->config_epoch && n->id < self_->id;
   });
   const bus::Claim claim{.from = self_->id,
@@ -68,13 +66,13 @@ void EpochGrants::ask_for_epoch() {
                          .kept = slots_.of(*self_)->ranges()};
   if (!move_checks_.obstacle_to_claim(claim).empty()) return;
   round_.emplace(static_cast<const Context&>(*this), claim, now() + timing_.repeat_period(kEpochRound));
-  for (Node* n : nodes_) {
-    if (n != self_ && voters_.is_voter(*n)) messenger_.send_claim_message(*n, bus::ClaimBody::Step::kAskEpoch, claim);
+  for (const Node* n : *nodes_) {
+    if (n != self_ && voters_.is_voter(*n)) links_->send_claim(*n, bus::ClaimBody::Step::kAskEpoch, claim);
   }
   count_grants();
 }
 
-void EpochGrants::observe_epochs(Node& sender, const bus::Header& h) {
+void EpochGrants::observe_epochs(const Node& sender, const bus::Header& h) {
   if (h.current_epoch > acceptor_.current_epoch()) {
     acceptor_.observe_epoch(h.current_epoch);
     // Nothing depends on it until we vote or ask for votes, and that saves it.
@@ -83,26 +81,26 @@ void EpochGrants::observe_epochs(Node& sender, const bus::Header& h) {
   }
   // A replaced primary tells its successor's epoch, which must lend no weight to the slots that we still list for it.
   if (h.config_epoch > sender.config_epoch && !(h.primary && sender.owns_slots())) {
-    sender.config_epoch = h.config_epoch;
+    nodes_->set_config_epoch(sender, h.config_epoch);
     files_->note_news();
   }
 }
 
 // Two primaries with one config epoch could both claim a slot and nobody could tell who is right. The one with the
 // smaller name takes a new epoch; all see the same pair, so exactly one moves.
-void EpochGrants::resolve_collision(Node& sender, ConfigEpoch epoch) {
+void EpochGrants::resolve_collision(const Node& sender, ConfigEpoch epoch) {
   if (!sender.is_primary() || !self_->is_primary() || epoch != self_->config_epoch) return;
   if (sender.id <= self_->id || !files_->can_save() || move_checks_.is_moving()) return;
   if (needs_votes()) return ask_for_epoch();
   // All new nodes have epoch 0. If each took the next one, they would collide again once for each node.
   const bool is_one_of_many = bus_.is_flat && !self_->owns_slots();
   take_epoch(
-      ConfigEpoch(acceptor_.current_epoch().value + 1 + (is_one_of_many ? step_->rng.below(4 * nodes_.size()) : 0)));
+      ConfigEpoch(acceptor_.current_epoch().value + 1 + (is_one_of_many ? step_->rng.below(4 * nodes_->size()) : 0)));
 }
 
-void EpochGrants::on_epoch_request(Node& sender, const bus::Claim& claim) {
+void EpochGrants::on_epoch_request(const Node& sender, const bus::Claim& claim) {
   const bool granted = claim.to == sender.id && grant_epoch(sender, claim);
-  messenger_.send_claim_message(sender, granted ? bus::ClaimBody::Step::kGranted : bus::ClaimBody::Step::kNews, claim);
+  links_->send_claim(sender, granted ? bus::ClaimBody::Step::kGranted : bus::ClaimBody::Step::kNews, claim);
 }
 
 void EpochGrants::on_epoch_granted(const Node& sender, const bus::Message& m) {

@@ -12,9 +12,9 @@ class EpochGrants : Context {
  public:
   using Context::Context;
 
-  void observe_epochs(Node& sender, const bus::Header& h);
-  void resolve_collision(Node& sender, ConfigEpoch epoch);
-  void on_epoch_request(Node& sender, const bus::Claim& claim);
+  void observe_epochs(const Node& sender, const bus::Header& h);
+  void resolve_collision(const Node& sender, ConfigEpoch epoch);
+  void on_epoch_request(const Node& sender, const bus::Claim& claim);
   void on_epoch_granted(const Node& sender, const bus::Message& m);
   void cancel_round();
 

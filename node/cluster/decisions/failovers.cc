@@ -3,7 +3,7 @@
 
 #include "node/cluster/decisions/list_adoption.h"
 #include "node/cluster/files/state_files.h"
-#include "node/cluster/messages/messenger.h"
+#include "node/cluster/links/links.h"
 #include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/roles/role_changes.h"
@@ -17,13 +17,13 @@ namespace guccho::cluster {
 Answer Failovers::request_failover(const request::Failover& order) {
   using Mode = request::Failover::Mode;
   const Mode mode = order.mode;
-  Node* primary = self_->primary;
+  const Node* primary = self_->primary;
   if (self_->is_primary() && mode == Mode::kTakeover && list_adoption_.found_list_again()) return "OK";
   if (self_->is_primary())
     return refuse(Refusal::Kind::kWrongRole, "ERR You should send CLUSTER FAILOVER to a replica");
   if (primary == nullptr)
     return refuse(Refusal::Kind::kPrimaryUnreachable, "ERR I'm a replica but my master is unknown to me");
-  if (mode == Mode::kDefault && (primary->failed() || !primary->link_open)) {
+  if (mode == Mode::kDefault && (primary->failed() || !links_->is_open(*primary))) {
     return refuse(Refusal::Kind::kPrimaryUnreachable,
                   "ERR Master is down or failed, please use CLUSTER FAILOVER FORCE");
   }
@@ -47,8 +47,8 @@ Answer Failovers::request_failover(const request::Failover& order) {
       break;
     case Mode::kDefault:
       step_->log(LogLevel::kWarning, "Manual failover: asking the primary to pause its writes.");
-      messenger_.send_to(*primary, {.header = messenger_.make_header(bus::MessageType::kManualFailoverStart, primary),
-                                    .body = bus::EmptyBody{}});
+      links_->send(*primary, {.header = links_->make_header(bus::MessageType::kManualFailoverStart, primary),
+                              .body = bus::EmptyBody{}});
       break;
   }
   return "OK";

@@ -13,9 +13,8 @@
 #include "node/cluster/decisions/forgotten_votes.h"
 
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/links/links.h"
 #include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node_facts.h"
 #include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
@@ -28,21 +27,21 @@ constexpr Millis kProposalsGivenUp{1500};
 
 // What it says was said since the loss: we started or were reset then, and knew of nobody's list.
 bool ForgottenVotes::counts_as_we_do(const Node& n) const {
-  return is_reachable(n) && n.own.meant && voters_.is_steady_voter(n);
+  return links_->is_reachable(n) && n.own.meant && voters_.is_steady_voter(n);
 }
 
 bool ForgottenVotes::all_others_count_as_we_do() const {
-  return std::all_of(nodes_.begin(), nodes_.end(), [&](const Node* n) {
+  return std::all_of(nodes_->begin(), nodes_->end(), [&](const Node* n) {
     if (n == self_ || n->in_handshake()) return true;
-    if (n->is_redis()) return is_reachable(*n);
-    return counts_as_we_do(*n) || (is_reachable(*n) && n->own.unsure && voters_.names_our_list(n->own));
+    if (n->is_redis()) return links_->is_reachable(*n);
+    return counts_as_we_do(*n) || (links_->is_reachable(*n) && n->own.unsure && voters_.names_our_list(n->own));
   });
 }
 
 bool ForgottenVotes::no_majority_without_them() const {
   const auto& voters = electorate_.list().voters;
   const auto steady = static_cast<size_t>(std::count_if(voters.begin(), voters.end(), [&](const NodeId& id) {
-    const Node* node = nodes_.find(id);
+    const Node* node = nodes_->find(id);
     return id != self_->id && node != nullptr && counts_as_we_do(*node);
   }));
   return voters.size() - steady < voters.size() / 2 + 1;
@@ -52,11 +51,11 @@ bool ForgottenVotes::no_majority_without_them() const {
 bool ForgottenVotes::primaries_vote() {
   if (voters_.votes_by_list() || !voters_.wants_primaries()) return false;
   bool told = false;
-  for (const Node* n : nodes_) {
-    if (n == self_ || !is_reachable(*n)) continue;
+  for (const Node* n : *nodes_) {
+    if (n == self_ || !links_->is_reachable(*n)) continue;
     if (n->is_redis()) {
       told |= n->is_replica() || n->owns_slots();
-    } else if (slot_primary(*n) && n->own.meant) {
+    } else if (is_slot_owner(*n) && n->own.meant) {
       if (n->own.by_list) return false;
       told = true;
     }

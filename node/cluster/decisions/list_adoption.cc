@@ -6,16 +6,14 @@
 #include "node/cluster/decisions/chosen_voters.h"
 #include "node/cluster/decisions/next_list.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/links/links.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/tally.h"
 #include "node/cluster/quorum/voter_list.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/candidacy.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node_facts.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/state/voter_register.h"
 
@@ -43,8 +41,8 @@ bool ListAdoption::is_alive(const VoterList& list) const {
   if (list.primaries) return true;  // its voters only say who agreed to it
   const auto here = static_cast<size_t>(std::count_if(list.voters.begin(), list.voters.end(), [&](const NodeId& id) {
     if (id == self_->id) return true;
-    const Node* node = nodes_.find(id);
-    return node != nullptr && is_reachable(*node) && node->own.electorate_tag != 0 &&
+    const Node* node = nodes_->find(id);
+    return node != nullptr && links_->is_reachable(*node) && node->own.electorate_tag != 0 &&
            same_founder(node->own.electorate_tag, electorate_tag(list));
   }));
   return here >= list.voters.size() / 2 + 1;
@@ -79,9 +77,9 @@ NodeId ListAdoption::founder_name() {
 // its answer tells the elections so far.
 bool ListAdoption::has_heard_all_promises() {
   bool all = true;
-  for (Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n == self_ || !n->version.knows_claims() || n->promises_at >= slots_.changed_at() + kFoundingDelay) continue;
-    messenger_.send_claim_message(*n, bus::ClaimBody::Step::kAskPromises);
+    links_->send_claim(*n, bus::ClaimBody::Step::kAskPromises);
     all = false;
   }
   return all;
@@ -89,15 +87,16 @@ bool ListAdoption::has_heard_all_promises() {
 
 // The first list of a cluster, made by the slot-owning primary with the smallest name once it knows its cluster.
 void ListAdoption::found_if_due() {
-  if (!slot_primary(*self_) || slots_.assigned() < kSlotCount || voters_.wants_primaries()) return;
+  if (!is_slot_owner(*self_) || slots_.assigned() < kSlotCount || voters_.wants_primaries()) return;
   // An open claim may have made a third primary, and with it a majority without the founder.
   if (now() - slots_.changed_at() < kFoundingDelay || !acceptor_.claims().empty()) return;
-  for (const Node* n : nodes_) {
-    if (n != self_ && (!n->is_guccho() || !is_reachable(*n) || !n->own.meant || n->own.electorate_tag != 0)) return;
+  for (const Node* n : *nodes_) {
+    if (n != self_ && (!n->is_guccho() || !links_->is_reachable(*n) || !n->own.meant || n->own.electorate_tag != 0))
+      return;
   }
-  for (const Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n == self_) break;
-    if (slot_primary(*n)) return;
+    if (is_slot_owner(*n)) return;
   }
   if (config_.acknowledge_replica && !has_heard_all_promises()) return;
   adopt(VoterList{.version = 1, .founder = founder_name(), .voters = {self_->id}}, MadeBy::kUs);
@@ -117,20 +116,20 @@ void ListAdoption::found_for_primaries_if_due() {
 bool ListAdoption::is_left_alone() const {
   const ElectorateState& e = electorate_.state();
   if (e.list.primaries || e.list.voters.size() != 2 || voters_.may_have_accepted()) return false;
-  if (!is_on_list(e.list, self_->id) || !slot_primary(*self_)) return false;
+  if (!is_on_list(e.list, self_->id) || !is_slot_owner(*self_)) return false;
   return std::count_if(e.list.voters.begin(), e.list.voters.end(),
-                       [&](const NodeId& id) { return nodes_.contains(id); }) == 1;
+                       [&](const NodeId& id) { return nodes_->contains(id); }) == 1;
 }
 
 // Voters of our list that an administrator has not forgotten.
 size_t ListAdoption::known_voters() const {
   const auto& voters = electorate_.list().voters;
   return static_cast<size_t>(
-      std::count_if(voters.begin(), voters.end(), [&](const NodeId& id) { return nodes_.contains(id); }));
+      std::count_if(voters.begin(), voters.end(), [&](const NodeId& id) { return nodes_->contains(id); }));
 }
 
 bool ListAdoption::majority_is_forgotten() {
-  return voters_.votes_by_list() && slot_primary(*self_) && known_voters() < voters_.quorum() && !is_left_alone();
+  return voters_.votes_by_list() && is_slot_owner(*self_) && known_voters() < voters_.quorum() && !is_left_alone();
 }
 
 // May a node without a list take over this one? Where slot-owning primaries vote already, only one that says the same,
@@ -139,8 +138,8 @@ bool ListAdoption::may_begin_with(const VoterList& list) {
   if (list.primaries) return true;
   if (!is_alive(list)) return false;
   if (!voters_.wants_primaries()) return true;
-  const auto holders = std::count_if(nodes_.begin(), nodes_.end(), [&](const Node* n) {
-    return slot_primary(*n) && n->own.electorate_tag != 0 && same_founder(n->own.electorate_tag, electorate_tag(list));
+  const auto holders = std::count_if(nodes_->begin(), nodes_->end(), [&](const Node* n) {
+    return is_slot_owner(*n) && n->own.electorate_tag != 0 && same_founder(n->own.electorate_tag, electorate_tag(list));
   });
   return static_cast<size_t>(holders) >= voters_.slot_primaries() / 2 + 1;
 }
@@ -158,7 +157,7 @@ void ListAdoption::report_list_not_taken(const Node& sender, const VoterList& li
 bool ListAdoption::no_majority_left() const {
   const VoterList& list = electorate_.list();
   const auto left = static_cast<size_t>(std::count_if(list.voters.begin(), list.voters.end(), [&](const NodeId& id) {
-    const Node* node = nodes_.find(id);
+    const Node* node = nodes_->find(id);
     return node == nullptr || !voters_.has_another_founder(*node);
   }));
   return !list.primaries && left < list.voters.size() / 2 + 1;
@@ -180,12 +179,12 @@ bool ListAdoption::should_give_up(const VoterList& other) const {
 }
 
 bool ListAdoption::is_vote_needed(const Node& node) {
-  if (!voters_.votes_by_list() || voters_.is_small_list() || !voters_.is_voter(node) || !is_reachable(node))
+  if (!voters_.votes_by_list() || voters_.is_small_list() || !voters_.is_voter(node) || !links_->is_reachable(node))
     return false;
   if (!voters_.is_voter(*self_) && !electorate_.list().chosen) return false;
   Tally others = voters_.tally();
-  for (const Node* n : nodes_) {
-    if (n != &node && is_reachable(*n)) others.add(*n);
+  for (const Node* n : *nodes_) {
+    if (n != &node && links_->is_reachable(*n)) others.add(*n);
   }
   return !others.is_majority();
 }
@@ -205,7 +204,7 @@ void ListAdoption::drop_voters(const std::vector<NodeId>& ended) {
   next.joint = false;
   next.version += kVersionsLeftOut + step_->rng.below(kVersionsLeftOut * 1000);
   std::erase_if(next.voters,
-                [&](const NodeId& id) { return !nodes_.contains(id) || std::ranges::find(ended, id) != ended.end(); });
+                [&](const NodeId& id) { return !nodes_->contains(id) || std::ranges::find(ended, id) != ended.end(); });
   if (!is_on_list(next, self_->id)) add_voter(next, self_->id);
   step_->log(LogLevel::kWarning, "Making a new voter list of those that are left, by order.");
   adopt(next, MadeBy::kUs);
@@ -218,12 +217,12 @@ bool ListAdoption::found_list_again() {
 }
 
 // A node that has missed elections would else count replaced primaries as voters, and confirm their rosters.
-bool ListAdoption::knows_history_of(Node& sender, const VoterList& list) {
+bool ListAdoption::knows_history_of(const Node& sender, const VoterList& list) {
   const VoterList& mine = electorate_.list();
   const bool is_newer = mine.version == 0 || (list.founder == mine.founder && list.version > mine.version);
   if (!is_newer || !config_.acknowledge_replica || !sender.version.knows_claims()) return true;
   if (sender.promises_of_list == electorate_tag(list)) return true;
-  messenger_.send_claim_message(sender, bus::ClaimBody::Step::kAskPromises);
+  links_->send_claim(sender, bus::ClaimBody::Step::kAskPromises);
   return false;
 }
 

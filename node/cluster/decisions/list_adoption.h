@@ -25,7 +25,7 @@ class ListAdoption : Context {
   // there is a majority, or voters that may come back, or no list.
   bool found_list_again();
   // False: the sender is asked for its ledger, and the list has to wait for that.
-  bool knows_history_of(Node& sender, const bus::VoterList& list);
+  bool knows_history_of(const Node& sender, const bus::VoterList& list);
   void on_voter_list(const Node& sender, const bus::VoterList& list);
   void found_list();
   void go_on_if_left_alone();

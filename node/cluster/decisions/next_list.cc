@@ -2,10 +2,9 @@
 #include "node/cluster/decisions/next_list.h"
 
 #include "node/cluster/decisions/chosen_voters.h"
+#include "node/cluster/links/links.h"
 #include "node/cluster/quorum/voter_list.h"
 #include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node_facts.h"
 #include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
@@ -38,8 +37,8 @@ VoterList NextList::give_way() const {
 // Slot-owning primaries that do not count by the list yet. Two majorities must meet: of those who will vote instead of
 // a list that decides, at most one may be new.
 bool NextList::must_wait_for_owners(const VoterList& list) const {
-  const auto missing = std::count_if(nodes_.begin(), nodes_.end(), [&](const Node* n) {
-    return slot_primary(*n) && !n->is_redis() && !is_on_list(list, n->id);
+  const auto missing = std::count_if(nodes_->begin(), nodes_->end(), [&](const Node* n) {
+    return is_slot_owner(*n) && !n->is_redis() && !is_on_list(list, n->id);
   });
   return decides_by_vote(list) && missing > 1;
 }
@@ -47,9 +46,10 @@ bool NextList::must_wait_for_owners(const VoterList& list) const {
 // Who should vote, too, and holds our list: one that does not (yet) would not answer.
 std::vector<NodeId> NextList::newcomers(const VoterList& list, bool primaries) const {
   std::vector<NodeId> out;
-  for (const Node* n : nodes_) {
-    if (is_on_list(list, n->id) || !n->is_guccho() || !is_reachable(*n) || !voters_.has_our_founder(*n)) continue;
-    if (!primaries || slot_primary(*n)) out.push_back(n->id);
+  for (const Node* n : *nodes_) {
+    if (is_on_list(list, n->id) || !n->is_guccho() || !links_->is_reachable(*n) || !voters_.has_our_founder(*n))
+      continue;
+    if (!primaries || is_slot_owner(*n)) out.push_back(n->id);
   }
   return out;
 }
@@ -57,8 +57,8 @@ std::vector<NodeId> NextList::newcomers(const VoterList& list, bool primaries) c
 // A single voter waits a while for those who have just been told of the list: all are to be taken on at once.
 bool NextList::others_will_follow() const {
   if (!electorate_.held_since() || now() - *electorate_.held_since() >= kFoundingDelay) return false;
-  return std::any_of(nodes_.begin(), nodes_.end(), [&](const Node* n) {
-    return n != self_ && n->is_guccho() && is_reachable(*n) && n->own.electorate_tag == 0;
+  return std::any_of(nodes_->begin(), nodes_->end(), [&](const Node* n) {
+    return n != self_ && n->is_guccho() && links_->is_reachable(*n) && n->own.electorate_tag == 0;
   });
 }
 
@@ -73,14 +73,14 @@ VoterList NextList::choose() {
     if (primaries) return {};
     next.primaries = false;
     next.voters.clear();
-    for (const Node* n : nodes_) {
-      if (slot_primary(*n)) next.voters.push_back(n->id);
+    for (const Node* n : *nodes_) {
+      if (is_slot_owner(*n)) next.voters.push_back(n->id);
     }
     return next.voters.empty() ? VoterList() : next;
   }
   for (const NodeId& id : list.voters) {
-    const Node* n = nodes_.find(id);
-    if (n != nullptr && (!primaries || slot_primary(*n))) continue;
+    const Node* n = nodes_->find(id);
+    if (n != nullptr && (!primaries || is_slot_owner(*n))) continue;
     if (list.voters.size() == 1) break;
     std::erase(next.voters, id);
     return next;
@@ -104,14 +104,14 @@ VoterList NextList::choose() {
 bool NextList::is_proposer() {
   if (!voters_.is_voter(*self_)) return false;
   const auto ours = [&](const Node& n) { return voters_.is_voter(n) && !voters_.has_another_founder(n); };
-  const bool have_primary = !electorate_.list().chosen && std::any_of(nodes_.begin(), nodes_.end(), [&](const Node* n) {
-    return slot_primary(*n) && ours(*n);
-  });
-  const auto may_propose = [&](const Node& n) { return ours(n) && (!have_primary || slot_primary(n)); };
+  const bool have_primary =
+      !electorate_.list().chosen &&
+      std::any_of(nodes_->begin(), nodes_->end(), [&](const Node* n) { return is_slot_owner(*n) && ours(*n); });
+  const auto may_propose = [&](const Node& n) { return ours(n) && (!have_primary || is_slot_owner(n)); };
   if (!may_propose(*self_)) return false;
-  for (const Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n == self_) return true;
-    if (may_propose(*n) && n->version.knows_healing() && is_reachable(*n)) return false;
+    if (may_propose(*n) && n->version.knows_healing() && links_->is_reachable(*n)) return false;
   }
   return true;
 }

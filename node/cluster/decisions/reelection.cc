@@ -12,16 +12,14 @@
 #include <fmt/core.h>
 
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/links/links.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
 #include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/queries/move_checks.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node_facts.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/state/voter_register.h"
@@ -36,7 +34,7 @@ constexpr Millis kAskForReelectionAgain{200};
 }  // namespace
 
 bool Reelection::is_for_failed_rival(const bus::OpenVote& vote, const Node& primary) {
-  const Node* candidate = nodes_.find(vote.candidate);
+  const Node* candidate = nodes_->find(vote.candidate);
   return candidate != nullptr && candidate->failed() && acceptor_.is_against(vote, primary);
 }
 
@@ -44,13 +42,13 @@ bool Reelection::is_for_failed_rival(const bus::OpenVote& vote, const Node& prim
 bool Reelection::has_live_rival(const Node& primary) {
   if (election_.awaits_votes() && self_->shard_id == primary.shard_id) return true;
   return std::ranges::any_of(acceptor_.votes(), [&](const bus::OpenVote& vote) {
-    const Node* candidate = nodes_.find(vote.candidate);
-    return candidate != nullptr && is_reachable(*candidate) && acceptor_.is_against(vote, primary);
+    const Node* candidate = nodes_->find(vote.candidate);
+    return candidate != nullptr && links_->is_reachable(*candidate) && acceptor_.is_against(vote, primary);
   });
 }
 
 bool Reelection::needs_reelection() {
-  if (!slot_primary(*self_) || !data_.loaded || data_.awaiting.active || !files_->can_save()) return false;
+  if (!is_slot_owner(*self_) || !data_.loaded || data_.awaiting.active || !files_->can_save()) return false;
   const auto has_failed = [&](const bus::OpenVote& vote) { return is_for_failed_rival(vote, *self_); };
   const bool has_failed_rival =
       std::ranges::any_of(acceptor_.votes(), has_failed) || (rival_during_move_ && has_failed(*rival_during_move_));
@@ -97,7 +95,7 @@ void Reelection::try_later(Millis least_pause) {
 void Reelection::win() {
   step_->mark(move_checks_.is_moving() ? Mark::kReelectedBesideMove : Mark::kReelected);
   acceptor_.inherit_promises(round_->told());
-  self_->config_epoch = round_->subject().epoch;
+  nodes_->set_config_epoch(*self_, round_->subject().epoch);
   end_round();
   // As any winner, it acknowledges nothing before a majority has a roster of its new epoch.
   members_.proposed = members_.opened = false;
@@ -118,9 +116,9 @@ Step Reelection::judge_reelection(const Node& primary, const bus::Claim& claim) 
 
 void Reelection::tell_of_failed_candidates() {
   for (const bus::OpenVote& vote : acceptor_.votes()) {
-    for (Node* n : nodes_) {
-      if (slot_primary(*n) && n->version.knows_healing() && is_for_failed_rival(vote, *n)) {
-        messenger_.send_claim_message(*n, Step::kNews);
+    for (const Node* n : *nodes_) {
+      if (is_slot_owner(*n) && n->version.knows_healing() && is_for_failed_rival(vote, *n)) {
+        links_->send_claim(*n, Step::kNews);
       }
     }
   }
@@ -128,7 +126,7 @@ void Reelection::tell_of_failed_candidates() {
 
 void Reelection::learn_of_failed_candidates(const bus::Ledger& ledger) {
   for (const bus::OpenVote& vote : ledger.votes) {
-    if (!slot_primary(*self_) || !is_for_failed_rival(vote, *self_)) continue;
+    if (!is_slot_owner(*self_) || !is_for_failed_rival(vote, *self_)) continue;
     // A stored vote would keep this node from accepting the claim, which the other voters may still decide.
     move_checks_.is_moving() ? void(rival_during_move_ = vote) : acceptor_.remember_vote(vote);
   }
@@ -143,14 +141,14 @@ void Reelection::run() {
   if (move_checks_.is_moving() && now() - began_ > election_.deadline()) return try_later(2 * config_.node_timeout);
   if (now() < round_->ask_at()) return;
   round_->ask_again_at(now() + timing_.repeat_period(kAskForReelectionAgain));
-  for (Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (voters_.is_voter(*n) && n->version.knows_healing())
-      messenger_.send_claim_message(*n, Step::kAskReelection, round_->subject());
+      links_->send_claim(*n, Step::kAskReelection, round_->subject());
   }
 }
 
-void Reelection::on_reelection_request(Node& sender, const bus::Claim& claim) {
-  messenger_.send_claim_message(sender, judge_reelection(sender, claim), claim);
+void Reelection::on_reelection_request(const Node& sender, const bus::Claim& claim) {
+  links_->send_claim(sender, judge_reelection(sender, claim), claim);
 }
 
 void Reelection::on_reelection_answer(const Node& sender, const bus::Message& m) {

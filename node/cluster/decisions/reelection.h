@@ -17,7 +17,7 @@ class Reelection : Context {
   void learn_of_failed_candidates(const bus::Ledger& ledger);
   // After each event.
   void run();
-  void on_reelection_request(Node& sender, const bus::Claim& claim);
+  void on_reelection_request(const Node& sender, const bus::Claim& claim);
   void on_reelection_answer(const Node& sender, const bus::Message& m);
   void close_votes(const NodeId& candidate, CurrentEpoch epoch);
 

@@ -4,7 +4,7 @@
 #include <fmt/core.h>
 
 #include "node/cluster/files/state_files.h"
-#include "node/cluster/messages/messenger.h"
+#include "node/cluster/links/links.h"
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/copy_age.h"
 #include "node/cluster/quorum/acceptor.h"
@@ -54,7 +54,7 @@ bool Voting::same_electorate(const bus::Header& h) {
   return voters_.is_voter(*self_) && voters_.names_our_list(*h.own);
 }
 
-void Voting::on_auth_request(Node& sender, const bus::Message& request) {
+void Voting::on_auth_request(const Node& sender, const bus::Message& request) {
   const bus::Header& h = request.header;
   const auto* body = std::get_if<bus::ClaimBody>(&request.body);
   const bus::Standing standing = body != nullptr ? body->standing : bus::Standing();
@@ -65,12 +65,12 @@ void Voting::on_auth_request(Node& sender, const bus::Message& request) {
     return;
   }
   const auto vote = [&] {
-    bus::Message m{.header = messenger_.make_header(bus::MessageType::kFailoverAuthAck, &sender),
+    bus::Message m{.header = links_->make_header(bus::MessageType::kFailoverAuthAck, &sender),
                    .body = bus::EmptyBody{}};
     m.header.current_epoch = acceptor_.last_vote();
     if (sender.version.knows_claims())
-      m.body = bus::ClaimBody{.ledger = messenger_.make_ledger(), .witness = copies_.witness_for(sender)};
-    messenger_.send_to(sender, std::move(m));
+      m.body = bus::ClaimBody{.ledger = acceptor_.ledger(), .witness = copies_.witness_for(sender)};
+    links_->send(sender, std::move(m));
   };
   if (acceptor_.has_voted_for(sender.id, h.current_epoch) && files_->can_save()) {
     vote();  // in case the first was lost
@@ -82,11 +82,10 @@ void Voting::on_auth_request(Node& sender, const bus::Message& request) {
     report_refusal(sender, h, why);
     const bool is_taken = h.current_epoch < acceptor_.current_epoch() || h.current_epoch <= acceptor_.last_vote();
     if (is_taken && sender.version.knows_healing()) {
-      messenger_.send_claim_message(sender, bus::ClaimBody::Step::kEpochTaken,
-                                    {.epoch = ConfigEpoch(h.current_epoch.value)});
+      links_->send_claim(sender, bus::ClaimBody::Step::kEpochTaken, {.epoch = ConfigEpoch(h.current_epoch.value)});
     } else if (sender.primary != nullptr &&
                (sender.primary->config_epoch > h.config_epoch || !acceptor_.may_be_elected(sender, standing))) {
-      messenger_.send_claim_message(sender, bus::ClaimBody::Step::kNews);
+      links_->send_claim(sender, bus::ClaimBody::Step::kNews);
     }
     return;
   }

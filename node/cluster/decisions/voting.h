@@ -13,7 +13,7 @@ class Voting : Context {
  public:
   using Context::Context;
 
-  void on_auth_request(Node& sender, const bus::Message& request);
+  void on_auth_request(const Node& sender, const bus::Message& request);
 
  private:
   std::string reason_to_refuse(const Node& sender, const bus::Header& h);

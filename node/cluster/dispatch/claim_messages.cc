@@ -5,8 +5,8 @@
 #include "node/cluster/decisions/election.h"
 #include "node/cluster/decisions/epochs.h"
 #include "node/cluster/decisions/reelection.h"
+#include "node/cluster/links/links.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/roles/arrival.h"
@@ -20,11 +20,11 @@ using Step = bus::ClaimBody::Step;
 
 }  // namespace
 
-void ClaimMessages::on_claim_message(Node& sender, const bus::Message& m) {
+void ClaimMessages::on_claim_message(const Node& sender, const bus::Message& m) {
   const auto& body = std::get<bus::ClaimBody>(m.body);
-  const bool was_owner = slot_primary(*self_);
+  const bool was_owner = is_slot_owner(*self_);
   ownership_.learn_owners(body.ledger);
-  const bool became_voter = !was_owner && slot_primary(*self_) && voters_.votes_by_primaries();
+  const bool became_voter = !was_owner && is_slot_owner(*self_) && voters_.votes_by_primaries();
   if (body.step == Step::kPromises || became_voter) acceptor_.inherit_promises(body.ledger);
   switch (body.step) {
     case Step::kNews:
@@ -41,7 +41,7 @@ void ClaimMessages::on_claim_message(Node& sender, const bus::Message& m) {
       sender.promises_at = now();
       break;
     case Step::kAskPromises:
-      messenger_.send_claim_message(sender, Step::kPromises);
+      links_->send_claim(sender, Step::kPromises);
       return heartbeats_.send_ping(sender);
     case Step::kAsk:
       return claims_.on_claim_request(sender, body.claim);

@@ -9,7 +9,7 @@ class ClaimMessages : Context {
  public:
   using Context::Context;
 
-  void on_claim_message(Node& sender, const bus::Message& m);
+  void on_claim_message(const Node& sender, const bus::Message& m);
 };
 
 }  // namespace guccho::cluster

@@ -18,11 +18,11 @@
 #include "node/cluster/health/relief.h"
 #include "node/cluster/health/shard_wait.h"
 #include "node/cluster/health/state.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/peers/admission.h"
 #include "node/cluster/peers/flat_bus.h"
 #include "node/cluster/peers/incarnation.h"
-#include "node/cluster/peers/links.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/generations.h"
@@ -85,12 +85,12 @@ void deliver(const Kind& event, Receivers&... receivers) {
 
  void Dispatcher::on_event(const LinkEstablished& e) {
    port_probes_.on_event(e);
-   links_.on_event(e);
+   links_->on_event(e);
  }
 
  void Dispatcher::on_event(const LinkFailed& e) {
    port_probes_.on_event(e);
-   links_.on_event(e);
+   links_->on_event(e);
  }
 
  void Dispatcher::on_event(const DatasetLoaded& e) {
@@ -101,14 +101,14 @@ void deliver(const Kind& event, Receivers&... receivers) {
 
  template <class Kind>
  void Dispatcher::on_event(const Kind& e) {
-   deliver(e, (port_probes_), (links_), (packets_), (requests_), (reports_), (generations_), (roles_), (failovers_),
+   deliver(e, (port_probes_), *links_, (packets_), (requests_), (reports_), (generations_), (roles_), (failovers_),
            (presence_), *files_);
  }
 
  void Dispatcher::review() {
    incarnations_.review_rejections();
    restart_checks_.review();
-   admission_.review_loneness();
+   membership_->review();
    claims_.review();
    arrivals_.review();
    port_probes_.review();

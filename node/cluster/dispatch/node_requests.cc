@@ -5,12 +5,10 @@
 
 #include "node/cluster/decisions/epochs.h"
 #include "node/cluster/decisions/failovers.h"
-#include "node/cluster/decisions/list_adoption.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/peers/failure.h"
-#include "node/cluster/peers/handshake.h"
-#include "node/cluster/peers/links.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/quorum/acceptor.h"
@@ -20,7 +18,6 @@
 #include "node/cluster/roles/roots.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/state/voter_register.h"
@@ -30,52 +27,11 @@ namespace {
 
 using Kind = Refusal::Kind;
 
-Answer unknown_node(const NodeId& id) {
-  return refuse(Kind::kUnknownNode, fmt::format("ERR Unknown node {}", id.view()));
-}
-
 }  // namespace
 
-Answer NodeRequests::handle(const request::Meet& r) {
-  if (r.bus_port == 0 && r.port > 55535) {
-    return refuse(Kind::kInvalidAddress, fmt::format("ERR Invalid node address specified: {}:{}", r.ip, r.port));
-  }
-  const uint16_t bus_port = r.bus_port != 0 ? r.bus_port : static_cast<uint16_t>(r.port + 10000);
-  if (const auto s = handshakes_.start_handshake(r.ip, r.port, bus_port, r.expected); !s)
-    return std::unexpected(s.error());
-  return "OK";
-}
-
-Answer NodeRequests::handle(const request::Forget& r) {
-  Node* n = nodes_.find(r.node);
-  // Gossip may be faster than the tool that tells all nodes in turn.
-  if (n == nullptr && nodes_.is_banned(r.node)) return "OK";
-  if (n == nullptr) return unknown_node(r.node);
-  if (n == self_) return refuse(Kind::kNamesSelf, "ERR I tried hard but I can't forget myself...");
-  if (self_->is_replica() && self_->primary == n) return refuse(Kind::kPeerInUse, "ERR Can't forget my master!");
-  if (list_adoption_.is_vote_needed(*n)) {
-    return refuse(
-        Kind::kVoteNeeded,
-        "ERR The voter list cannot be changed without this node's vote: forget those that are gone first, or try "
-        "again when the others answer");
-  }
-  nodes_.ban(r.node, kForgetBan);
-  heartbeats_.send_farewell(*n);
-  links_.remove_node(*n);
-  list_adoption_.report_lost_voters();
-  files_->must_save();
-  return "OK";
-}
-
-// A node as clients may name it: until a handshake has ended, nobody knows whose name it is.
-Node* NodeRequests::find_named(const NodeId& id) {
-  Node* n = nodes_.find(id);
-  return n != nullptr && n->in_handshake() ? nullptr : n;
-}
-
 Answer NodeRequests::handle(const request::Replicate& r) {
-  Node* n = find_named(r.primary);
-  if (n == nullptr) return unknown_node(r.primary);
+  const Node* n = nodes_->find_member(r.primary);
+  if (n == nullptr) return refuse_unknown(r.primary);
   if (n == self_) return refuse(Kind::kNamesSelf, "ERR Can't replicate myself");
   if (n->is_replica()) return refuse(Kind::kPeerIsReplica, "ERR I can only replicate a master, not a replica.");
   if (self_->is_primary() && (self_->owns_slots() || !data_.non_empty.empty() || moves_.arrival.offered)) {
@@ -89,11 +45,11 @@ Answer NodeRequests::handle(const request::Replicate& r) {
 
 Answer NodeRequests::handle(const request::Detach&) {
   if (self_->is_primary()) return "OK";
-  nodes_.make_primary(*self_);
+  nodes_->make_primary(*self_);
   election_.cancel();
   manual_failovers_.end();
   moves_.of_primary = {};
-  self_->shard_id = own_.shard_id = step_->rng.node_id();
+  nodes_->set_shard_id(*self_, step_->rng.node_id());
   own_.held = {.source = self_->id, .generation = own_.generation};
   own_.outdated.reset();
   data_.held_partial = false;
@@ -114,7 +70,7 @@ Answer NodeRequests::handle(const request::Reset& r) {
     return refuse(Kind::kNotEmpty, "ERR CLUSTER RESET can't be called with master nodes containing keys");
   }
   const bool was_replica = self_->is_replica();
-  nodes_.make_primary(*self_);
+  nodes_->make_primary(*self_);
   election_.cancel();
   manual_failovers_.end();
   for (uint16_t s = 0; s < kSlotCount; ++s) slots_.unassign(Slot(s));
@@ -123,10 +79,7 @@ Answer NodeRequests::handle(const request::Reset& r) {
   moves_.leaving = moves_.receiving = {};
   moves_.arrival = {};
   epochs_.cancel_round();
-  for (Node* n : std::vector<Node*>(nodes_.begin(), nodes_.end())) {
-    if (n != self_) links_.remove_node(*n);
-  }
-  nodes_.lift_all_bans();
+  membership_->leave_cluster();
   if (was_replica) {
     step_->emit(FlushData{});
     step_->emit(PromoteSelf{.reason = "CLUSTER RESET"});
@@ -137,15 +90,14 @@ Answer NodeRequests::handle(const request::Reset& r) {
   // The cluster and its voter list are left; the generation goes on counting, as long as the name is kept. Who meets
   // the cluster again under that name has forgotten what it did there as a voter.
   const bool forgets = !r.hard && (own_.forgot || electorate_.list().version != 0);
-  own_ = OwnRecords{.generation = own_.generation, .shard_id = step_->rng.node_id(), .forgot = forgets};
+  own_ = OwnRecords{.generation = own_.generation, .forgot = forgets};
+  nodes_->set_shard_id(*self_, step_->rng.node_id());
   electorate_ = VoterRegister({.unsure = forgets});
   acceptor_.reset(r.hard);
   lists_.forgot_at = now();
-  self_->shard_id = own_.shard_id;
-  self_->clear(bus::kFlagMigrateTo);
   if (r.hard) {
-    self_->config_epoch = ConfigEpoch();
-    links_.rename_node(*self_, step_->rng.node_id());
+    nodes_->set_config_epoch(*self_, ConfigEpoch());
+    membership_->take_new_id();
     step_->notice(fmt::format("Node hard reset, now I'm {}", self_->id.view()));
   }
   own_.held = {.source = self_->id, .generation = own_.generation};
@@ -156,12 +108,12 @@ Answer NodeRequests::handle(const request::Reset& r) {
 }
 
 Answer NodeRequests::handle(const request::SetConfigEpoch& r) {
-  if (nodes_.size() > 1) {
+  if (nodes_->size() > 1) {
     return refuse(Kind::kEpochFixed,
                   "ERR The user can assign a config epoch only when the node does not know any other node.");
   }
   if (self_->config_epoch.value != 0) return refuse(Kind::kEpochFixed, "ERR Node config epoch is already non-zero");
-  self_->config_epoch = r.epoch;
+  nodes_->set_config_epoch(*self_, r.epoch);
   acceptor_.observe_epoch(CurrentEpoch(r.epoch.value));
   files_->must_save();
   return "OK";
@@ -183,8 +135,8 @@ Answer NodeRequests::handle(const request::SaveConfig&) {
 }
 
 Answer NodeRequests::handle(const request::CountFailureReports& r) {
-  Node* n = nodes_.find(r.node);
-  if (n == nullptr) return unknown_node(r.node);
+  const Node* n = nodes_->find(r.node);
+  if (n == nullptr) return refuse_unknown(r.node);
   return std::to_string(suspicions_.count_failure_reports(*n));
 }
 

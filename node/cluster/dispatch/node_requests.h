@@ -11,7 +11,6 @@ class NodeRequests : Context {
 
   Answer handle(const request::Meet& r);
   Answer handle(const request::Forget& r);
-  Node* find_named(const NodeId& id);
   Answer handle(const request::Replicate& r);
   Answer handle(const request::Detach&);
   Answer handle(const request::Failover& r);

@@ -1,8 +1,6 @@
 // Messages on their way in: who sent it, what its header says, and which rule its body goes to.
 #include "node/cluster/dispatch/packet.h"
 
-#include <fmt/core.h>
-
 #include "node/cluster/decisions/claims.h"
 #include "node/cluster/decisions/election.h"
 #include "node/cluster/decisions/electorate.h"
@@ -11,21 +9,16 @@
 #include "node/cluster/decisions/voting.h"
 #include "node/cluster/dispatch/claim_messages.h"
 #include "node/cluster/dispatch/gossip.h"
-#include "node/cluster/files/state_files.h"
 #include "node/cluster/health/port_probes.h"
 #include "node/cluster/health/relief.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
-#include "node/cluster/peers/admission.h"
 #include "node/cluster/peers/answers.h"
 #include "node/cluster/peers/failure.h"
 #include "node/cluster/peers/flat_bus.h"
-#include "node/cluster/peers/handshake.h"
 #include "node/cluster/peers/incarnation.h"
-#include "node/cluster/peers/links.h"
-#include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/queries/copy_age.h"
-#include "node/cluster/queries/fitness.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/roles/ownership.h"
@@ -33,7 +26,6 @@
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/roles/twin_writes.h"
 #include "node/cluster/state/bus_state.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
@@ -63,37 +55,21 @@ bool has_forgotten_its_epoch(const Node& sender, const bus::Header& h) {
 }  // namespace
 
 // What every message of a known node says about it.
-void Packets::learn_from_header(Node& sender, const bus::Header& h) {
+void Packets::learn_from_header(const Node& sender, const bus::Header& h) {
   if (h.cluster_ok && !h.primary) copy_age_.note_serving(sender);
   sender.heard = now();
-  if ((h.message_flags & bus::kMessageExtensions) != 0) sender.takes_extensions = true;
-  const PeerVersion version = sender_version(h);
-  if (std::exchange(sender.version, version) != version) step_->changed(Urgency::kTick);
-  // After its restart a node may not know yet that we would understand it: what it said before holds.
-  const bus::OwnHeader own = h.own.value_or(bus::OwnHeader());
-  if (sender.own != own && (own.meant || !h.own)) {
-    sender.own = own;
-    step_->changed(Urgency::kTick);  // whether its reach counts (state.cc)
-  }
+  membership_->on_header(sender, h);
   epochs_.observe_epochs(sender, h);
-  if (sender.offset != h.offset) {
-    sender.offset = h.offset;
-    step_->changed(Urgency::kRefresh);
-  }
-  if (((sender.flags ^ h.flags) & bus::kFlagNoFailover) != 0) {
-    sender.flags ^= bus::kFlagNoFailover;
-    step_->changed(Urgency::kTick);
-  }
   if (&sender == self_->primary && (h.message_flags & bus::kMessagePaused) != 0)
     manual_failovers_.on_paused_primary(h.offset);
 }
 
 // A slot owner whose volume has returned from a snapshot may call itself a replica of its predecessor. If we believed
 // that, its slots would lose their owner, and its shard would have no primary.
-bool Packets::has_forgotten_its_election(Node& sender, const bus::Header& h) {
+bool Packets::has_forgotten_its_election(const Node& sender, const bus::Header& h) {
   if (!h.primary || !sender.owns_slots() || h.config_epoch > sender.config_epoch) return false;
   if (!sender_version(h).knows_histories()) return false;
-  const Node* named = nodes_.find(*h.primary);
+  const Node* named = nodes_->find(*h.primary);
   return (named != nullptr && named->primary == &sender) ||
          (h.slots != nullptr && h.slots->intersects(*slots_.of(sender)));
 }
@@ -111,50 +87,17 @@ void Packets::measure_round_trip(const Node& n) {
   bus_.round_trip = bus_.round_trip.count() == 0 ? sample : (bus_.round_trip * 7 + sample) / 8;
 }
 
-void Packets::on_pong(Node& n) {
+void Packets::on_pong(const Node& n) {
   measure_round_trip(n);
   n.pong_received = now();
   n.ping_sent.reset();
   n.answered_here = true;
   n.is_known_late = false;
   n.only_sends_since.reset();
-  if (n.version.knows_healing() && !std::exchange(n.link_light, true)) step_->act(UseLightFrames{n.link});
-  if (n.met_at && !n.pinged_us) nodes_.touch(n);
+  links_->offer_light_frames(n);
+  if (membership_->may_not_know_us(n)) nodes_->touch(n);
   step_->changed(Urgency::kRefresh);
   suspicions_.on_reachable(n);
-}
-
-// Another node answers at the address we knew for this one. Without an address it is found again by gossip.
-void Packets::on_stranger_at_address(Node& n, const NodeId& stranger) {
-  step_->log(LogLevel::kDebug,
-             fmt::format("At the address of node {}, a PONG came from node {}", n.id.view(), stranger.view()));
-  if (n.link_by_name) return links_.close_link(n);  // it says nothing about the address that we know
-  n.set(bus::kFlagNoAddr);
-  n.ip.clear();
-  n.port = 0;
-  n.other_port = 0;
-  n.bus_port = 0;
-  n.ports_confirmed = false;
-  links_.close_link(n);
-  files_->save_later();
-  step_->changed(Urgency::kTick);
-  // Without the suspicion, peers would tell each other the old address again and again.
-  suspicions_.on_evidence_of_death(n, "another node answers at its address");
-}
-
-// Returns false when the message must not be looked at any further.
-bool Packets::on_link_answer(const MessageReceived& e) {
-  const bus::Header& h = e.message->header;
-  Node* n = nodes_.at_link(e.link);
-  if (n == nullptr) return true;
-  if (n->in_handshake()) {
-    if (h.type != MessageType::kPong && h.type != MessageType::kMeet && h.type != MessageType::kPing) return false;
-    if (!handshakes_.on_handshake_pong(*n, e)) return false;
-  } else if (n->id != h.sender) {
-    on_stranger_at_address(*n, h.sender);
-    return false;
-  }
-  return true;
 }
 
 void Packets::on_heartbeat(const MessageReceived& e) {
@@ -162,32 +105,21 @@ void Packets::on_heartbeat(const MessageReceived& e) {
   const bus::Header& h = m.header;
   const auto& body = std::get<bus::PingBody>(m.body);
   // Without an answer the sender's handshake ends too.
-  if (h.type == MessageType::kMeet &&
-      (fitness_.refuses_meets() || !admission_.admits(h) || admission_.is_from_rival_cluster(m)))
-    return;
-  if (h.type != MessageType::kPong) {
-    handshakes_.learn_own_address(e);
-    if (h.type == MessageType::kMeet) handshakes_.on_meet(e);
-  }
-  if (!on_link_answer(e)) return;
-  Node* sender = nodes_.find(h.sender);
+  if (!membership_->admits_heartbeat(e)) return;
+  const Node* sender = nodes_->find(h.sender);
   if (sender != nullptr && (sender->in_handshake() || sender == self_)) sender = nullptr;
   const bool is_first_answer = sender != nullptr && !sender->answered_here && h.type == MessageType::kPong;
   if (sender != nullptr) {
     const bool is_rolled_back = has_forgotten_its_election(*sender, h);
-    if (is_rolled_back || has_forgotten_its_epoch(*sender, h)) messenger_.send_update(*sender, *sender);
+    if (is_rolled_back || has_forgotten_its_epoch(*sender, h)) ownership_.send_update(*sender, *sender);
     const bool outdated = is_rolled_back || is_from_before_its_election(*sender, h);
     if (!outdated) learn_successor(*sender, h);
     learn_from_header(*sender, h);
     if (h.type == MessageType::kPing) {
-      // The PING may be of its side of a handshake, which it may still give up. With Redis only the time tells.
-      const bool late = sender->met_at && now() - *sender->met_at >= timing_.handshake_timeout();
-      sender->pinged_us |= late && (!h.own || h.own->meant);
-      if (std::exchange(sender->forgot_us_until, Instant()) > now()) step_->changed(Urgency::kNow);
-      handshakes_.update_address(*sender, e);
+      membership_->on_ping(*sender, e);
       answers_.on_ping_of_member(*sender, e.link);
     }
-    if (h.type == MessageType::kPong && e.link == sender->link) {
+    if (h.type == MessageType::kPong && e.link == links_->link_of(*sender)) {
       on_pong_of_link(*sender, h);
       on_pong(*sender);
     }
@@ -201,7 +133,7 @@ void Packets::on_heartbeat(const MessageReceived& e) {
   }
   // A MEET is trusted even from a stranger: an administrator's order made it. After the extensions, so that what the
   // sender was told to forget is not learnt back from it.
-  if (sender = nodes_.find(h.sender); sender != nullptr && (sender->in_handshake() || sender == self_))
+  if (sender = nodes_->find(h.sender); sender != nullptr && (sender->in_handshake() || sender == self_))
     sender = nullptr;
   if (sender != nullptr || h.type == MessageType::kMeet) gossip_.on_gossip(sender, body);
   if (sender != nullptr) flat_bus_.on_flat_heartbeat(*sender, m);
@@ -213,12 +145,12 @@ void Packets::on_heartbeat(const MessageReceived& e) {
   if (h.type == MessageType::kPong) return;
   // A stranger's PING only asks who is here.
   const bool stranger = sender == nullptr && h.type == MessageType::kPing;
-  if (stranger) admission_.on_strangers_ping(h);
+  if (stranger) membership_->on_strangers_ping(h);
   stranger ? heartbeats_.send_greeting(e.link, MessageType::kPong, nullptr)
            : heartbeats_.send_pong(e.link, sender, body);
 }
 
-void Packets::on_health_note(Node& sender, const HealthNote& note) {
+void Packets::on_health_note(const Node& sender, const HealthNote& note) {
   switch (note.kind) {
     case HealthNote::Kind::kLateAnswer:
       return answers_.on_late_answer(note);
@@ -239,21 +171,15 @@ void Packets::on_health_note(Node& sender, const HealthNote& note) {
   }
 }
 
-void Packets::on_publish(const bus::Message& m) {
-  const auto& body = std::get<bus::PublishBody>(m.body);
-  step_->act(DeliverPublish{
-      .sharded = m.header.type == MessageType::kPublishShard, .channel = body.channel, .message = body.message});
-}
-
 void Packets::on_event(const MessageReceived& e) {
   const bus::Header& h = e.message->header;
   const auto type = static_cast<size_t>(h.type);
   if (type < step_->stats.received.size()) ++step_->stats.received[type];
   step_->changed(Urgency::kRefresh);
-  Node* sender = nodes_.find(h.sender);
+  const Node* sender = nodes_->find(h.sender);
   const bool is_member = sender != nullptr && sender != self_ && !sender->in_handshake();
   if (is_member && !incarnations_.admits_process(*sender, e)) return;
-  if (is_member && e.link != sender->link) sender->heard_inbound = now();
+  if (is_member && e.link != links_->link_of(*sender)) sender->heard_inbound = now();
   if (is_heartbeat(h.type)) {
     on_heartbeat(e);
     return;
@@ -266,10 +192,10 @@ void Packets::on_event(const MessageReceived& e) {
     if (sender->is_guccho()) sender->heard = now();
     sender->only_sends_since.reset();
     // The link is not to blame for a late answer. While it was replaced, this node could send no sign of life itself.
-    if (sender->link_open) sender->link_since = now();
+    links_->renew(*sender);
     return;
   }
-  if (e.link != sender->link) answers_.on_inbound_message(*sender, e.link);
+  if (e.link != links_->link_of(*sender)) answers_.on_inbound_message(*sender, e.link);
   // An epoch without its slots would lend its weight to slots that the sender has given away. And a winner whose
   // announcement was lost would seem to have its new epoch as a replica, so that no news of its slots would count.
   const bool is_primary = sender->is_primary() || ((h.flags & bus::kFlagPrimary) != 0 && h.slots != nullptr);
@@ -295,7 +221,7 @@ void Packets::on_event(const MessageReceived& e) {
       break;
     case MessageType::kPublish:
     case MessageType::kPublishShard:
-      on_publish(*e.message);
+      links_->on_publish(*e.message);
       break;
     case MessageType::kElectorate:
       list_agreement_.on_electorate_message(*sender, std::get<bus::ElectorateBody>(e.message->body));

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/cluster/context.h"
-#include "node/cluster/messages/health_note.h"
+#include "node/cluster/links/health_note.h"
 
 namespace guccho::cluster {
 
@@ -13,16 +13,13 @@ class Packets : Context {
   void on_event(const MessageReceived& e);
 
  private:
-  void learn_from_header(Node& sender, const bus::Header& h);
-  bool has_forgotten_its_election(Node& sender, const bus::Header& h);
+  void learn_from_header(const Node& sender, const bus::Header& h);
+  bool has_forgotten_its_election(const Node& sender, const bus::Header& h);
   void learn_successor(const Node& sender, const bus::Header& h);
   void measure_round_trip(const Node& n);
-  void on_pong(Node& n);
-  void on_stranger_at_address(Node& n, const NodeId& stranger);
-  bool on_link_answer(const MessageReceived& e);
+  void on_pong(const Node& n);
   void on_heartbeat(const MessageReceived& e);
-  void on_health_note(Node& sender, const HealthNote& note);
-  void on_publish(const bus::Message& m);
+  void on_health_note(const Node& sender, const HealthNote& note);
   // After the claims of a heartbeat were taken in.
   void close_votes(const Node& sender, const bus::Header& h);
 };

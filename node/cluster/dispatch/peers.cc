@@ -3,16 +3,12 @@
 // tick reads one short array.
 #include "node/cluster/dispatch/peers.h"
 
-#include <fmt/core.h>
-
+#include "node/cluster/links/links.h"
+#include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/peers/admission.h"
 #include "node/cluster/peers/answers.h"
 #include "node/cluster/peers/failure.h"
-#include "node/cluster/peers/handshake.h"
-#include "node/cluster/peers/links.h"
 #include "node/cluster/queries/bus_timing.h"
-#include "node/cluster/state/membership.h"
 
 namespace guccho::cluster {
 namespace {
@@ -34,21 +30,12 @@ Instant PeerTicks::next_look(const Node& n) {
   Instant at = Instant::max();
   const auto by = [&at](Instant t) { at = std::min(at, t); };
   if (timeout != config_.node_timeout) by(now() + config_.node_timeout / 2);  // the timeout may shrink again
-  if (n.in_handshake()) by(past(n.known_since, timing_.handshake_timeout()));
-  if (n.link.value == 0) {
-    // Without an address it waits to be found.
-    if (n.bus_port != 0 && !n.ip.empty() && !n.has(bus::kFlagNoAddr)) by(n.connect_after);
-    if (const auto due = links_.name_due(n)) by(std::max(*due, n.connect_after));
-  } else if (!n.link_open) {
-    by(past(n.link_since, timeout));
-  } else if (n.ping_sent) {
-    // stuck() is true half a timeout after both, or a whole one after the PING; not before the link is as old.
-    by(past(std::max(n.link_since + timeout, std::min(*n.ping_sent + timeout, std::max(*n.ping_sent, n.heard) + half)),
-            Micros(0)));
+  by(membership_->next_visit(n));
+  by(links_->next_visit(n));
+  if (links_->is_open(n) && n.ping_sent) {
     by(past(n.last_ping, half));
-  } else if (n.is_watched) {
+  } else if (links_->is_open(n) && n.is_watched) {
     by(n.pong_received ? past(timing_.ping_due_after(n, *n.pong_received), Micros(0)) : now());
-    if (n.met_at && !n.pinged_us) by(std::max(*n.met_at, n.met_again) + timing_.handshake_timeout());
   }
   if (n.ping_sent && !n.pfail_now() && !n.has(bus::kFlagFail | bus::kFlagHandshake)) {
     // The last tick before the timeout asks for a step at its very end.
@@ -63,25 +50,24 @@ Instant PeerTicks::next_look(const Node& n) {
 
 void PeerTicks::tick() {
   heartbeats_.ping_at_random();
-  std::vector<Node*> expired;
-  nodes_.visit_due([&](Node& n) {
+  std::vector<const Node*> expired;
+  nodes_->visit_due([&](const Node& n) {
     if (&n == self_) return Instant::max();
-    if (handshakes_.handshake_expired(n)) {
+    if (membership_->has_handshake_expired(n)) {
       expired.push_back(&n);
       return Instant::max();
     }
     // A primary that was not watched may have served until now (copy_age.cc).
     if (!std::exchange(n.is_watched, timing_.is_watched(n)) && n.is_watched && n.heard_serving) n.heard_serving = now();
-    links_.maintain_link(n);
+    links_->maintain(n);
     answers_.spread_late_answer(n);
     suspicions_.detect_failure(n);
-    heartbeats_.repeat_meet(n);
+    membership_->repeat_meet(n);
     heartbeats_.ping_if_due(n);
     return next_look(n);
   });
-  for (Node* n : expired) {
-    if (n->disputed) admission_.report_rival_cluster(fmt::format("{}:{}", n->ip, n->port));
-    links_.remove_node(*n);
+  for (const Node* n : expired) {
+    membership_->give_up_handshake(*n);
   }
 }
 

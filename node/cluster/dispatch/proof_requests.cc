@@ -6,13 +6,12 @@
 #include "node/cluster/decisions/election.h"
 #include "node/cluster/decisions/failovers.h"
 #include "node/cluster/decisions/list_adoption.h"
-#include "node/cluster/dispatch/node_requests.h"
+#include "node/cluster/links/links.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/quorum/tally.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
 #include "node/cluster/state/voter_register.h"
 
@@ -37,17 +36,17 @@ Answer ProofRequests::handle(const request::ElectOnProof& r) {
 // A voter that is linked from here is alive, whatever the proof says.
 bool ProofRequests::majority_has_ended(const std::vector<NodeId>& ended) {
   Tally gone = voters_.tally();
-  for (const Node* n : nodes_) {
-    if (n != self_ && !n->link_open && std::ranges::find(ended, n->id) != ended.end()) gone.add(*n);
+  for (const Node* n : *nodes_) {
+    if (n != self_ && !links_->is_open(*n) && std::ranges::find(ended, n->id) != ended.end()) gone.add(*n);
   }
   for (const NodeId& id : electorate_.list().voters) {
-    if (std::ranges::count(ended, id) != 0 && !nodes_.contains(id)) gone.add_forgotten(id);
+    if (std::ranges::count(ended, id) != 0 && !nodes_->contains(id)) gone.add_forgotten(id);
   }
   return gone.prevents_majority();
 }
 
 Answer ProofRequests::handle(const request::DropVoters& r) {
-  if (!slot_primary(*self_) || !voters_.votes_by_list())
+  if (!is_slot_owner(*self_) || !voters_.votes_by_list())
     return refuse(Kind::kWrongRole, "ERR This node is no primary with a list of voters");
   if (!majority_has_ended(r.ended)) return refuse(Kind::kVoteNeeded, "ERR A majority of the voters may be left");
   list_adoption_.drop_voters(r.ended);
@@ -61,7 +60,7 @@ Answer ProofRequests::handle(const request::TakeoverOnProof& r) {
   if (by_vote && !majority_has_ended(r.ended_voters)) {
     return refuse(Kind::kVoteNeeded, "ERR A vote decides here: the cluster has three or more voters");
   }
-  if (self_->primary->link_open)
+  if (links_->is_open(*self_->primary))
     return refuse(Kind::kPeerAlive, "ERR The primary's bus link is up: it does not look dead from here");
   if (!data_.loaded) return refuse(Kind::kLoading, "LOADING Redis is loading the dataset in memory");
   if ((own_.held.source != r.node || origin_of(data_.history, *self_->primary) == Origin::kForeign) && !r.data_gone)
@@ -74,32 +73,6 @@ Answer ProofRequests::handle(const request::TakeoverOnProof& r) {
   roles_.take_over("Takeover on proof of death: this node is the primary now.");
   if (by_vote && voters_.votes_by_list()) list_adoption_.drop_voters(r.ended_voters);
   return "OK";
-}
-
-// True when those who are left could not agree that a node failed, so that nobody waits for them.
-bool ProofRequests::too_few_to_agree() {
-  const auto left = std::count_if(nodes_.begin(), nodes_.end(), [&](const Node* n) {
-    const bool here = n == self_ || (n->link_open && !n->has(bus::kFlagPfail | bus::kFlagFail));
-    return here && voters_.is_judge(*n);
-  });
-  return static_cast<size_t>(left) < voters_.judges_needed();
-}
-
-Answer ProofRequests::handle(const request::ForgetOnProof& r) {
-  Node* n = nodes_.find(r.node);
-  if (n == nullptr) return "OK";
-  if (!n->failed() && !(n->pfail() && too_few_to_agree())) {
-    return refuse(Kind::kPeerAlive,
-                  fmt::format("ERR {} has not failed: it does not look dead from here", r.node.view()));
-  }
-  if (!n->replicas.empty()) {
-    return refuse(Kind::kPeerInUse,
-                  fmt::format("ERR {} is followed by {}", r.node.view(), n->replicas.front()->id.view()));
-  }
-  step_->log(
-      LogLevel::kWarning,
-      fmt::format("Forgetting {} and what it owned: a supervisor has proof that its data is gone.", r.node.view()));
-  return node_requests_.handle(request::Forget{r.node});
 }
 
 }  // namespace guccho::cluster

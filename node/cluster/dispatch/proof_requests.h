@@ -19,7 +19,6 @@ class ProofRequests : Context {
  private:
   bool is_replica_of(const NodeId& primary) const;
   bool majority_has_ended(const std::vector<NodeId>& ended);
-  bool too_few_to_agree();
 };
 
 }  // namespace guccho::cluster

@@ -4,15 +4,12 @@
 #include <fmt/core.h>
 
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
-#include "node/cluster/peers/handshake.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/queries/shards.h"
 #include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/state/failure_detector.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
@@ -34,12 +31,12 @@ void Reports::on_event(const ConfigChanged& e, Config& config) {
   const bool has_moved = old.ip != fresh.ip || old.tcp_port != fresh.tcp_port || old.tls_port != fresh.tls_port ||
                          old.bus_port != fresh.bus_port;
   config = e.config;
-  nodes_.touch_all();
-  handshakes_.apply_announce();
+  nodes_->touch_all();
+  membership_->announce_self();
   if (!has_moved) return;
   // The old port is closed already, and judges that probe it would replace this primary. A peer takes a new address
   // only from a PING.
-  for (Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n != self_ && !n->in_handshake()) heartbeats_.push_news(*n);
   }
 }
@@ -59,16 +56,6 @@ void Reports::on_event(const ReplicationStatus& e) {
   manual_failovers_.tick();
 }
 
-void Reports::on_event(const PublishToCluster& e) {
-  const bus::PublishBody body{.channel = e.channel, .message = e.message};
-  const auto type = e.sharded ? bus::MessageType::kPublishShard : bus::MessageType::kPublish;
-  for (const Node* n : nodes_) {
-    if (n == self_ || n->in_handshake() || !n->link_open || n->link_light) continue;
-    if (e.sharded && !shards_.is_shard_peer(*n)) continue;
-    messenger_.send_message(n->link, bus::Message{.header = messenger_.make_header(type, n), .body = body});
-  }
-}
-
 void Reports::on_event(const LightMessages& e) {
   constexpr auto kPlain = static_cast<size_t>(bus::MessageType::kPublish);
   constexpr auto kShard = static_cast<size_t>(bus::MessageType::kPublishShard);
@@ -78,7 +65,7 @@ void Reports::on_event(const LightMessages& e) {
   step_->stats.received[kShard] += e.shard_received;
   step_->changed(Urgency::kRefresh);
   for (const NodeId& id : e.silent) {
-    if (Node* n = nodes_.find(id); n != nullptr && !n->is_watched && !n->ping_sent) heartbeats_.send_ping(*n);
+    if (const Node* n = nodes_->find(id); n != nullptr && !n->is_watched && !n->ping_sent) heartbeats_.send_ping(*n);
   }
 }
 
@@ -86,15 +73,14 @@ void Reports::first_step() {
   step_->started = now();
   service_.started_as_primary = self_->is_primary() && self_->owns_slots();
   slots_.note_start();
-  for (Node* n : nodes_) {
-    n->known_since = now();
+  for (const Node* n : *nodes_) {
     n->failed_before_start = n->failed();
     if (n->failed()) failures_.mark_failed(*n);
   }
-  if (own_.shard_id.is_null()) {
+  if (self_->shard_id.is_null()) {
     const Node* primary = self_->primary;
-    own_.shard_id = primary != nullptr && !primary->shard_id.is_null() ? primary->shard_id : step_->rng.node_id();
-    self_->shard_id = own_.shard_id;
+    nodes_->set_shard_id(*self_,
+                         primary != nullptr && !primary->shard_id.is_null() ? primary->shard_id : step_->rng.node_id());
     data_.shard_made_up = self_->is_primary() && self_->owns_slots();
     files_->must_save_state_file();
   }
@@ -112,7 +98,7 @@ void Reports::first_step() {
         "until "
         "others have shown that nothing depends on that.");
   }
-  handshakes_.apply_announce();
+  membership_->announce_self();
 }
 
 }  // namespace guccho::cluster

@@ -3,6 +3,7 @@
 
 #include "node/cluster/decisions/claims.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/membership/membership.h"
 #include "node/cluster/queries/fitness.h"
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/shard_moves.h"
@@ -44,7 +45,7 @@ void Requests::on_event(const ClientRequest& e) {
         if constexpr (std::is_same_v<Asked, request::HandOver>) {
           return claims_.begin_hand_over(e.id, r.claim);
         } else {
-          return ask_handler(r, node_requests_, slot_requests_, proof_requests_, whole_slots_, arrivals_);
+          return ask_handler(r, *membership_, node_requests_, slot_requests_, proof_requests_, whole_slots_, arrivals_);
         }
       },
       e.request);

@@ -3,7 +3,6 @@
 
 #include <fmt/core.h>
 
-#include "node/cluster/dispatch/node_requests.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/persisted.h"
@@ -75,9 +74,9 @@ OrRefusal<void> SlotRequests::setslot_may(Slot slot) const {
 }
 
 // The node that a SETSLOT names.
-OrRefusal<Node*> SlotRequests::setslot_target(Slot slot, const NodeId& id, const char* unknown) {
+OrRefusal<const Node*> SlotRequests::setslot_target(Slot slot, const NodeId& id, const char* unknown) {
   if (const auto s = setslot_may(slot); !s) return std::unexpected(s.error());
-  Node* n = node_requests_.find_named(id);
+  const Node* n = nodes_->find_member(id);
   if (n == nullptr) return refuse(Kind::kUnknownNode, fmt::format("ERR {} {}", unknown, id.view()));
   if (n->is_replica()) return refuse(Kind::kPeerIsReplica, "ERR Target node is not a master");
   return n;
@@ -141,7 +140,7 @@ void SlotRequests::finish_import(Slot slot) {
 Answer SlotRequests::handle(const request::SetSlotNode& r) {
   const auto target = setslot_target(r.slot, r.node, "Unknown node");
   if (!target) return std::unexpected(target.error());
-  Node& n = **target;
+  const Node& n = **target;
   const bool was_mine = slots_.owner(r.slot) == self_;
   if (was_mine && &n != self_ && data_.non_empty.contains(r.slot)) {
     return refuse(

@@ -19,7 +19,7 @@ class SlotRequests : Context {
 
  private:
   OrRefusal<void> setslot_may(Slot slot) const;
-  OrRefusal<Node*> setslot_target(Slot slot, const NodeId& id, const char* unknown);
+  OrRefusal<const Node*> setslot_target(Slot slot, const NodeId& id, const char* unknown);
   Answer opened();
   OrRefusal<void> may_move_by_key() const;
   void finish_import(Slot slot);

@@ -1,15 +1,15 @@
 // The state as workers and CLUSTER commands see it, and as nodes.conf stores it.
 #include "node/cluster/dispatch/snapshot.h"
 
+#include "node/cluster/links/links.h"
+#include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/digests.h"
 #include "node/cluster/print.h"
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/roster_checks.h"
-#include "node/cluster/queries/shards.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/state/voter_register.h"
@@ -18,17 +18,17 @@ namespace guccho::cluster {
 
 NodeView Snapshots::node_view(const Node& n) {
   NodeView v{.id = n.id,
-             .ip = n.ip,
-             .tcp_port = config_.tls_cluster ? n.other_port : n.port,
-             .tls_port = config_.tls_cluster ? n.port : n.other_port,
-             .bus_port = n.bus_port,
+             .ip = n.address.ip,
+             .tcp_port = config_.tls_cluster ? n.address.other_port : n.address.port,
+             .tls_port = config_.tls_cluster ? n.address.port : n.address.other_port,
+             .bus_port = n.address.bus_port,
              .ports_confirmed = n.ports_confirmed,
              .hostname = n.hostname,
              .client = n.client,
              .zone = n.zone,
              .flags = n.flags,
              .config_epoch = n.config_epoch,
-             .link_up = &n == self_ || n.link_open,
+             .link_up = &n == self_ || links_->is_open(n),
              .offset = &n == self_ ? data_.replication.offset : n.offset,
              .shard_id = n.shard_id,
              .version = n.version,
@@ -44,9 +44,9 @@ NodeView Snapshots::node_view(const Node& n) {
 }
 
 // Ourselves first, the others ascending by name.
-std::vector<Node*> Snapshots::view_order() const {
-  std::vector<Node*> out{self_};
-  for (Node* n : nodes_) {
+std::vector<const Node*> Snapshots::view_order() const {
+  std::vector<const Node*> out{self_};
+  for (const Node* n : *nodes_) {
     if (n != self_) out.push_back(n);
   }
   for (size_t i = 0; i < out.size(); ++i) out[i]->view_index = static_cast<NodeIndex>(i);
@@ -94,7 +94,7 @@ std::shared_ptr<const SlotTable> Snapshots::slot_table() const {
 
 // The file has one epoch for all slots of a node. After a restart, a slot that the node gave up in an earlier epoch
 // would outweigh the claim of its real owner.
-std::string_view Snapshots::slot_text_of(Node& n) {
+std::string_view Snapshots::slot_text_of(const Node& n) {
   SlotSet outdated;
   for (const auto& [slot, note] : slots_.unclaimed()) {
     if (slots_.owner(Slot(slot)) == &n && note.claimed_in < n.config_epoch) outdated.insert(Slot(slot));
@@ -112,14 +112,14 @@ std::string_view Snapshots::slot_text_of(Node& n) {
 void Snapshots::publish_view() {
   digests_.update();
   View v;
-  const std::vector<Node*> order = view_order();
+  const std::vector<const Node*> order = view_order();
   v.slots = step_->changes.has_topology() || step_->view == nullptr ? slot_table() : step_->view->slots;
   v.nodes.reserve(order.size());
   for (const Node* n : order) v.nodes.push_back(node_view(*n));
   v.current_epoch = acceptor_.current_epoch();
   v.last_vote_epoch = acceptor_.last_vote();
   v.cluster_ok = service_.state_ok;
-  v.lone = shards_.is_lone();
+  v.lone = membership_->is_lone();
   v.down_reason = service_.down_reason;
   v.size = voters_.census().size;
   v.slots_pfail = voters_.census().slots_pfail;
@@ -136,12 +136,12 @@ void Snapshots::publish_view() {
   v.leftovers = own_.leftovers;
   v.loss = own_.loss;
   if (!own_.arrival.from.is_null()) {
-    for (const Node* peer : shards_.shard_peers(*self_)) v.shard_peers.push_back(peer->id);
+    for (const Node* peer : nodes_->shard_peers(*self_)) v.shard_peers.push_back(peer->id);
   }
   v.member_rule = members_.rule;
   v.members = roster_checks_.shown_members();
   v.writes_paused = self_->is_primary() && manual_.until.has_value();
-  v.forgotten = std::ranges::any_of(nodes_, [&](const Node* n) { return n->forgot_us_until > now(); });
+  v.forgotten = membership_->is_forgotten();
   v.stats = step_->stats;
   v.version = step_->view == nullptr ? 1 : step_->view->version + 1;
   v.allow_reads_when_down = config_.allow_reads_when_down;
@@ -159,13 +159,13 @@ void Snapshots::publish_view() {
 
 std::string Snapshots::nodes_conf_text() {
   std::string out;
-  out.reserve(160 * nodes_.size() + 64);
-  for (Node* n : nodes_) {
+  out.reserve(160 * nodes_->size() + 64);
+  for (const Node* n : *nodes_) {
     if (n->in_handshake()) continue;
     print_nodes_conf_line(out, {.id = n->id,
-                                .ip = n->ip,
-                                .port = n->port,
-                                .bus_port = n->bus_port,
+                                .ip = n->address.ip,
+                                .port = n->address.port,
+                                .bus_port = n->address.bus_port,
                                 .hostname = n->hostname,
                                 .flags = n->flags,
                                 .primary = n->primary != nullptr ? n->primary->id : NodeId(),
@@ -182,7 +182,7 @@ std::string Snapshots::nodes_conf_text() {
 }
 
 void Snapshots::publish_if_due(bool tick) {
-  const Instant paced = view_at_ + nodes_.pace();
+  const Instant paced = view_at_ + nodes_->pace();
   const bool due = step_->changes.urgency() == Urgency::kNow ||
                    (step_->changes.urgency() == Urgency::kSoon && now() >= paced) ||
                    (step_->changes.urgency() == Urgency::kTick && tick && now() >= paced) ||

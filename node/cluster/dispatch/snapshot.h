@@ -22,11 +22,11 @@ class Snapshots : Context {
 
  private:
   NodeView node_view(const Node& n);
-  std::vector<Node*> view_order() const;
+  std::vector<const Node*> view_order() const;
   void add_moving(const std::map<uint16_t, NodeId>& by_key, const WholeSlots& whole, bool ours, bool in_doubt,
                   std::vector<SlotTable::Moving>& out) const;
   std::shared_ptr<const SlotTable> slot_table() const;
-  std::string_view slot_text_of(Node& n);
+  std::string_view slot_text_of(const Node& n);
 
   Instant view_at_{};
 };

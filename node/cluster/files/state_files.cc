@@ -9,7 +9,6 @@
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/roots.h"
 #include "node/cluster/state/candidacy.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
@@ -55,7 +54,7 @@ void StateFiles::save_now() {
 
 void StateFiles::save_state_file_with_nodes() {
   save_state_file();
-  if (due_.soon || nodes_.has_unsaved()) save_nodes_conf();
+  if (due_.soon || nodes_->has_unsaved()) save_nodes_conf();
 }
 
 void StateFiles::must_save() {
@@ -90,7 +89,7 @@ void StateFiles::schedule_delayed_writes() {
   if (due_.later && !later_since_) later_since_ = now();
   if (later_since_ && now() - *later_since_ >= kSaveLater) save_nodes_conf();
   if (!due_.soon) return;
-  const Micros pause = std::clamp<Micros>(10 * nodes_.pace(), kSaveNews, kSaveLater);
+  const Micros pause = std::clamp<Micros>(10 * nodes_->pace(), kSaveNews, kSaveLater);
   if (saved_at_ && now() < *saved_at_ + pause) return step_->wake_at(*saved_at_ + pause);
   save_nodes_conf();
 }
@@ -98,23 +97,23 @@ void StateFiles::schedule_delayed_writes() {
 // After a restart, nodes.conf does not show the shard of a node that follows no primary.
 std::vector<NodeId> StateFiles::shard_members() const {
   std::vector<NodeId> ids;
-  for (const Node* n : nodes_) {
-    if (n != self_ && n->primary == nullptr && n->shard_id == own_.shard_id) ids.push_back(n->id);
+  for (const Node* n : *nodes_) {
+    if (n != self_ && n->primary == nullptr && n->shard_id == self_->shard_id) ids.push_back(n->id);
   }
   return ids;
 }
 
 std::vector<std::pair<NodeId, NodeId>> StateFiles::shards_to_remember() const {
   std::set<NodeId> shards;
-  for (const Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n->is_primary() && !n->owns_slots() && !n->shard_id.is_null()) shards.insert(n->shard_id);
   }
   // An open vote about a dead primary of an unknown shard would count against every primary.
   for (const bus::OpenVote& vote : acceptor_.votes()) {
-    if (const Node* n = nodes_.find(vote.primary); n != nullptr && !n->shard_id.is_null()) shards.insert(n->shard_id);
+    if (const Node* n = nodes_->find(vote.primary); n != nullptr && !n->shard_id.is_null()) shards.insert(n->shard_id);
   }
   std::vector<std::pair<NodeId, NodeId>> out;
-  for (const Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n != self_ && shards.contains(n->shard_id)) out.emplace_back(n->id, n->shard_id);
   }
   return out;
@@ -122,6 +121,7 @@ std::vector<std::pair<NodeId, NodeId>> StateFiles::shards_to_remember() const {
 
 void StateFiles::write_state_file() {
   OwnState state{own_};
+  state.shard_id = self_->shard_id;
   state.shard_members = shard_members();
   state.shards = saved_shards_ = shards_to_remember();
   state.roots = roots_.roots_to_store();
@@ -133,7 +133,7 @@ void StateFiles::write_state_file() {
 void StateFiles::write_nodes_conf() {
   step_->fx.persist.add({.kind = PersistFile::Kind::kNodesConf, .text = snapshots_.nodes_conf_text()});
   due_.later = due_.soon = false;
-  nodes_.note_saved();
+  nodes_->note_saved();
   later_since_.reset();
   saved_at_ = now();
 }

@@ -7,14 +7,13 @@
 // counted off.
 #include "node/cluster/health/absence.h"
 
-#include "node/cluster/messages/health_note.h"
+#include "node/cluster/links/health_note.h"
+#include "node/cluster/links/links.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/tally.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/failure_detector.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/voter_register.h"
 
@@ -45,15 +44,15 @@ void Presence::on_event(const WasAbsent& e) {
                       .epoch = settled_epoch_,
                       .long_enough = e.duration > config_.node_timeout * 3 / 4};
   step_->count("guccho_cluster_absences_total");
-  for (Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n == self_ || n->in_handshake()) continue;
     n->asked_ping = n->pings_sent + 1;  // this one, or the first on the link's successor
     if (voters_.is_voter(*n)) heartbeats_.send_ping(*n);
   }
   stalls_.note_absence(now(), e.duration, config_.node_timeout);
   if (!stalls_.is_excessive(config_.node_timeout)) return;
-  for (Node* replica : self_->replicas)
-    messenger_.send_note(*replica, {.kind = HealthNote::Kind::kStalls, .about = self_->id});
+  for (const Node* replica : self_->replicas)
+    links_->send_note(*replica, {.kind = HealthNote::Kind::kStalls, .about = self_->id});
 }
 
 // What others sent meanwhile waits in our sockets, so the time does not count as their silence. Nor does what we
@@ -64,11 +63,11 @@ void Presence::notice_stand_still() {
   if (gap <= std::max(kLeastStandStill, config_.node_timeout / 2)) return;
   service_.stand_still = {now() - gap, now()};
   failures_.outdate_suspicions();
-  for (Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n->heard != Instant{}) n->heard = std::min(now(), n->heard + gap);
     if (n->ping_sent) n->ping_sent = n->pfail() ? now() : std::min(now(), *n->ping_sent + gap);
     n->only_sends_since.reset();
-    nodes_.touch(*n);
+    nodes_->touch(*n);
   }
 }
 
@@ -79,7 +78,7 @@ void Presence::check_presence() {
   Tally present = voters_.tally();
   Tally steady = voters_.tally();
   bool newer_epoch = false;
-  for (const Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     const bool has_answered =
         n == self_ ? !electorate_.unsure() : !n->in_handshake() && n->pongs_received >= n->asked_ping;
     if (!has_answered || !voters_.is_voter(*n)) continue;

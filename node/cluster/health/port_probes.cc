@@ -4,23 +4,21 @@
 #include "node/cluster/health/port_probes.h"
 
 #include "node/cluster/health/relief.h"
-#include "node/cluster/messages/messenger.h"
+#include "node/cluster/links/links.h"
 #include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node_facts.h"
 #include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
 
 LinkId PortProbes::connect_to_port(const Node& node) {
-  const LinkId link = nodes_.reserve_link();
-  step_->act(OpenLink{.link = link, .ip = node.ip, .bus_port = node.port, .hostname = {}});
+  const LinkId link = links_->reserve();
+  step_->act(OpenLink{.link = link, .ip = node.address.ip, .bus_port = node.address.port, .hostname = {}});
   return link;
 }
 
 void PortProbes::begin_probe(const Node& primary, const Node& replica) {
-  if (primary.ip.empty() || std::ranges::count(probes_, replica.id, &PortProbe::replica) != 0) return;
+  if (primary.address.ip.empty() || std::ranges::count(probes_, replica.id, &PortProbe::replica) != 0) return;
   PortProbe probe{.primary = primary.id, .replica = replica.id, .until = now() + timing_.probe_timeout()};
   probe.to_primary = connect_to_port(primary);
   probe.replica_answers = &replica == self_ || &replica == &primary;
@@ -33,45 +31,46 @@ void PortProbes::end_probe(const PortProbe& probe) {
   for (const LinkId link : {probe.to_primary, probe.to_replica}) {
     if (link.value != 0) step_->act(CloseLink{.link = link});
   }
-  Node* replica = nodes_.find(probe.replica);
+  const Node* replica = nodes_->find(probe.replica);
   if (replica == nullptr) return;
   if (probe.replica == probe.primary) {
     if (probe.primary_answers)
-      messenger_.send_note(*replica, {.kind = HealthNote::Kind::kPortOpen, .about = probe.primary});
+      links_->send_note(*replica, {.kind = HealthNote::Kind::kPortOpen, .about = probe.primary});
     return;
   }
   if (probe.primary_answers || !probe.replica_answers) return;
   const HealthNote note{.kind = HealthNote::Kind::kPortClosed, .about = probe.primary};
-  replica == self_ ? on_port_closed(*self_, note) : messenger_.send_note(*replica, note);
+  replica == self_ ? on_port_closed(*self_, note) : links_->send_note(*replica, note);
 }
 
-void PortProbes::ask_judges(Node& primary) {
+void PortProbes::ask_judges(const Node& primary) {
   if (now() < counts_until_) return;
   counts_until_ = now() + timing_.probe_timeout() + config_.node_timeout / 2;
   reporters_.clear();
-  for (Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n == &primary || !voters_.is_judge(*n)) continue;
     n == self_ ? begin_probe(primary, *n)
-               : messenger_.send_note(*n, {.kind = HealthNote::Kind::kProbePorts, .about = primary.id});
+               : links_->send_note(*n, {.kind = HealthNote::Kind::kProbePorts, .about = primary.id});
   }
 }
 
 bool PortProbes::is_serving_on_bus(const Node& node) const {
-  return &node != self_ && slot_primary(node) && is_reachable(node) && node.heard_serving &&
+  return &node != self_ && is_slot_owner(node) && links_->is_reachable(node) && node.heard_serving &&
          now() - *node.heard_serving < 2 * timing_.peer_timeout();
 }
 
 void PortProbes::on_event(const PortFailed& e) {
-  Node* primary = nodes_.find(e.node);
-  if (primary == nullptr || primary == self_ || !slot_primary(*primary) || !is_reachable(*primary)) return;
+  const Node* primary = nodes_->find(e.node);
+  if (primary == nullptr || primary == self_ || !is_slot_owner(*primary) || !links_->is_reachable(*primary)) return;
   if (now() - primary->port_failed_at < config_.node_timeout) return;
   primary->port_failed_at = now();
   const HealthNote note{.kind = HealthNote::Kind::kPortFails, .about = primary->id};
-  for (Node* replica : primary->replicas) replica == self_ ? on_port_fails(note) : messenger_.send_note(*replica, note);
+  for (const Node* replica : primary->replicas)
+    replica == self_ ? on_port_fails(note) : links_->send_note(*replica, note);
 }
 
 void PortProbes::on_port_fails(const HealthNote& note) {
-  Node* primary = self_->primary;
+  const Node* primary = self_->primary;
   if (primary != nullptr && primary->id == note.about && is_serving_on_bus(*primary)) ask_judges(*primary);
 }
 

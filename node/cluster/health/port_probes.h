@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "node/cluster/context.h"
-#include "node/cluster/messages/health_note.h"
+#include "node/cluster/links/health_note.h"
 
 namespace guccho::cluster {
 
@@ -39,7 +39,7 @@ class PortProbes : Context {
   LinkId connect_to_port(const Node& node);
   void begin_probe(const Node& primary, const Node& replica);
   void end_probe(const PortProbe& probe);
-  void ask_judges(Node& primary);
+  void ask_judges(const Node& primary);
   bool is_serving_on_bus(const Node& node) const;
   // Ignores a link that is no probe.
   void note_probe_result(LinkId link, bool is_open);

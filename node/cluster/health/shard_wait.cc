@@ -37,7 +37,7 @@ std::string_view ShardWaits::wait_of_replica() {
 }
 
 void ShardWaits::review() {
-  std::string_view reason = slot_primary(*self_) ? wait_of_primary() : wait_of_replica();
+  std::string_view reason = is_slot_owner(*self_) ? wait_of_primary() : wait_of_replica();
   if (service_.twin.is_duplicate) reason = "DuplicateNodeId";
   since_ = reason.empty() ? std::nullopt : std::optional(since_.value_or(now()));
   if (since_ && now() - *since_ < std::max(2 * config_.node_timeout, kLeastShownWait)) reason = {};

@@ -6,7 +6,6 @@
 #include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
 
@@ -40,7 +39,7 @@ DownReason Availability::judge() {
 // A primary that was away waits before it serves: the others may have replaced it and their news is on its way.
 bool Availability::must_wait() {
   if (!self_->is_primary() || service_.state_ok) return false;
-  if (nodes_.size() == 1) service_.started_as_primary = false;  // there are no others
+  if (nodes_->size() == 1) service_.started_as_primary = false;  // there are no others
   if (const Instant until = *step_->started + kWritableDelay; service_.started_as_primary && now() < until) {
     step_->wake_at(until);
     return true;
@@ -56,7 +55,7 @@ bool Availability::must_wait() {
 
 void Availability::update() {
   if (step_->changes.urgency() == Urgency::kNow || !voters_.census().counted_at ||
-      now() - *voters_.census().counted_at >= nodes_.pace())
+      now() - *voters_.census().counted_at >= nodes_->pace())
     voters_.count_cluster();
   DownReason reason = judge();
   if (reason == DownReason::kNone && must_wait()) reason = DownReason::kRejoining;
@@ -65,7 +64,7 @@ void Availability::update() {
     step_->changed(Urgency::kNow);
   }
   const bool ok = reason == DownReason::kNone;
-  if (ok && slot_primary(*self_) && !service_.absence.active && !timing_.has_just_resumed())
+  if (ok && is_slot_owner(*self_) && !service_.absence.active && !timing_.has_just_resumed())
     service_.served_until = now();
   if (ok == service_.state_ok) return;
   service_.state_ok = ok;

@@ -4,7 +4,6 @@
 #include "node/cluster/quorum/voter_list.h"
 #include "node/cluster/state/bus_state.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
@@ -53,7 +52,7 @@ void ClusterDigests::update() {
   bus::Digests digests{.state =
                            electorate_digest(electorate_.list()) + static_cast<uint32_t>(electorate_.list().version)};
   bool has_older = false;
-  for (const Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n->in_handshake()) continue;
     digests.members += static_cast<uint32_t>(hash_of_name(*n).value());
     digests.state +=
@@ -61,9 +60,9 @@ void ClusterDigests::update() {
     has_older |= n->version.lacks_healing();
   }
   bus_.digests = digests;
-  const bool was_on = std::exchange(bus_.is_flat, !has_older && nodes_.size() > config_.most_meshed_nodes);
+  const bool was_on = std::exchange(bus_.is_flat, !has_older && nodes_->size() > config_.most_meshed_nodes);
   // Voters and shards may have changed.
-  if (was_on && (!bus_.is_flat || step_->changes.urgency() > Urgency::kRefresh)) nodes_.touch_all();
+  if (was_on && (!bus_.is_flat || step_->changes.urgency() > Urgency::kRefresh)) nodes_->touch_all();
 }
 
 void ClusterDigests::note_announced() {

@@ -1,11 +1,10 @@
 // Which nodes a heartbeat tells of.
 #include "node/cluster/messages/gossip_choice.h"
 
+#include "node/cluster/links/links.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/bus_state.h"
 #include "node/cluster/state/failure_detector.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node_facts.h"
 
 namespace guccho::cluster {
 namespace {
@@ -28,33 +27,33 @@ bus::Gossip GossipChoice::gossip_about(const Node& n) const {
   return {.id = n.id,
           .ping_sent_s = to_seconds(n.ping_sent),
           .pong_received_s = to_seconds(n.pong_received),
-          .ip = n.ip,
-          .port = n.port,
-          .bus_port = n.bus_port,
+          .ip = n.address.ip,
+          .port = n.address.port,
+          .bus_port = n.address.bus_port,
           .flags = static_cast<uint16_t>(n.flags & ~hidden),
-          .plain_port = n.other_port};
+          .plain_port = n.address.other_port};
 }
 
 bool GossipChoice::worth_gossip(const Node& n) const {
   if (&n == self_ || n.in_handshake()) return false;
   // Another node has taken this one's address. A peer that has missed the FAIL message still needs the reports.
   if (n.has(bus::kFlagNoAddr)) return n.failed() && n.owns_slots();
-  return n.link.value != 0 || n.owns_slots();
+  return links_->has_link(n) || n.owns_slots();
 }
 
 // Unless the present heartbeat has it already.
-void GossipChoice::add_entry(Node& n, std::vector<bus::Gossip>& gossip) {
+void GossipChoice::add_entry(const Node& n, std::vector<bus::Gossip>& gossip) {
   if (&n == self_ || n.in_handshake() || n.gossip_round == gossip_round_) return;
   n.gossip_round = gossip_round_;
   gossip.push_back(gossip_about(n));
 }
 
 void GossipChoice::add_random_nodes(const Node* to, std::vector<bus::Gossip>& gossip) {
-  const size_t known = nodes_.size();
+  const size_t known = nodes_->size();
   const size_t others = known > 2 ? known - 2 : 0;
   const size_t wanted = std::min(others, std::max(kMinGossip, known / kGossipShare));
   for (size_t tries = 0; tries < wanted * 3 && gossip.size() < wanted; ++tries) {
-    Node* n = nodes_[step_->rng.below(known)];
+    const Node* n = (*nodes_)[step_->rng.below(known)];
     if (n != to && !n->pfail() && worth_gossip(*n)) add_entry(*n, gossip);
   }
 }
@@ -64,8 +63,8 @@ void GossipChoice::add_random_nodes(const Node* to, std::vector<bus::Gossip>& go
 void GossipChoice::add_suspects(const Node* to, std::vector<bus::Gossip>& gossip) {
   const bool is_flat = bus_.is_flat && to != nullptr;
   size_t questions = 0;
-  for (size_t i = 0; failures_.suspects() > 0 && i < nodes_.size(); ++i) {
-    Node& n = *nodes_[i];
+  for (size_t i = 0; failures_.suspects() > 0 && i < nodes_->size(); ++i) {
+    const Node& n = *(*nodes_)[i];
     if (!n.pfail()) continue;
     const bool is_told = !is_flat || are_of_one_shard(n, *to) ||
                          (voters_.is_judge(*to) &&
@@ -85,7 +84,7 @@ std::vector<bus::Gossip> GossipChoice::choose(const Node* to) {
 
 void GossipChoice::add_slot_owners(std::vector<bus::Gossip>& gossip) {
   const size_t most = gossip.size() + kMinGossip;
-  for (Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (gossip.size() < most && n->owns_slots() && worth_gossip(*n)) add_entry(*n, gossip);
   }
 }
@@ -93,7 +92,7 @@ void GossipChoice::add_slot_owners(std::vector<bus::Gossip>& gossip) {
 // The answer is a judge's report of the failure, or the address at which this node reaches the other one.
 void GossipChoice::add_answers(const bus::PingBody& ping, std::vector<bus::Gossip>& gossip) {
   for (const bus::Gossip& entry : ping.gossip) {
-    Node* n = (entry.flags & (bus::kFlagPfail | bus::kFlagFail)) != 0 ? nodes_.find(entry.id) : nullptr;
+    const Node* n = (entry.flags & (bus::kFlagPfail | bus::kFlagFail)) != 0 ? nodes_->find(entry.id) : nullptr;
     if (n != nullptr) add_entry(*n, gossip);
   }
 }
@@ -102,9 +101,9 @@ void GossipChoice::add_answers(const bus::PingBody& ping, std::vector<bus::Gossi
 void GossipChoice::add_questions(std::vector<bus::Gossip>& gossip) {
   if (!bus_.is_flat) return;
   const size_t most = gossip.size() + kMostQuestions;
-  const size_t first = step_->rng.below(nodes_.size());
-  for (size_t i = 0; i < nodes_.size() && gossip.size() < most; ++i) {
-    Node& n = *nodes_[(first + i) % nodes_.size()];
+  const size_t first = step_->rng.below(nodes_->size());
+  for (size_t i = 0; i < nodes_->size() && gossip.size() < most; ++i) {
+    const Node& n = *(*nodes_)[(first + i) % nodes_->size()];
     if (n.failed()) add_entry(n, gossip);
   }
 }

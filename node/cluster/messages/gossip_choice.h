@@ -23,7 +23,7 @@ class GossipChoice : Context {
   uint32_t to_seconds(const std::optional<Instant>& t) const;
   bus::Gossip gossip_about(const Node& n) const;
   bool worth_gossip(const Node& n) const;
-  void add_entry(Node& n, std::vector<bus::Gossip>& gossip);
+  void add_entry(const Node& n, std::vector<bus::Gossip>& gossip);
   void add_random_nodes(const Node* to, std::vector<bus::Gossip>& gossip);
   void add_suspects(const Node* to, std::vector<bus::Gossip>& gossip);
 

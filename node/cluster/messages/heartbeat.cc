@@ -1,15 +1,14 @@
 // Heartbeats on their way out: what a message says about us, and when one is sent.
 #include "node/cluster/messages/heartbeat.h"
 
+#include "node/cluster/links/links.h"
+#include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/digests.h"
 #include "node/cluster/messages/gossip_choice.h"
-#include "node/cluster/messages/messenger.h"
 #include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/state/bus_state.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node_facts.h"
 #include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
@@ -40,7 +39,7 @@ bus::Extensions Heartbeats::extensions_for(const Node* to) {
   }
   if (to->takes_shard_id || to->is_guccho() || to->version.is_valkey()) {
     if (!data_.shard_made_up) x.shard_id = self_->shard_id;
-    for (const auto& [id, until] : nodes_.bans()) {
+    for (const auto& [id, until] : membership_->bans()) {
       if (until <= now() || id == to->id) continue;
       const auto left = std::chrono::ceil<std::chrono::seconds>(until - now());
       x.forgotten.push_back({.id = id, .ttl_s = static_cast<uint64_t>(left.count())});
@@ -62,69 +61,58 @@ bus::Extensions Heartbeats::extensions_for(const Node* to) {
   return x;
 }
 
-void Heartbeats::send_heartbeat(LinkId link, MessageType type, Node* to, bus::PingBody body) {
-  bus::Message m{.header = messenger_.make_header(type, to), .body = std::move(body)};
+void Heartbeats::send_heartbeat(LinkId link, MessageType type, const Node* to, bus::PingBody body) {
+  bus::Message m{.header = links_->make_header(type, to), .body = std::move(body)};
   m.header.message_flags |= bus::kMessageExtensions;  // we can take extensions, whether or not this one carries any
-  messenger_.send_message(link, std::move(m));
-  if (to == nullptr || link != to->link || type == MessageType::kPong) return;
+  links_->send(link, std::move(m));
+  if (to == nullptr || link != links_->link_of(*to) || type == MessageType::kPong) return;
   ++to->pings_sent;
   if (type != MessageType::kPing) return;
   to->last_ping = now();
   if (to->ping_sent) return;
   to->ping_sent = now();
-  nodes_.touch(*to);
+  nodes_->touch(*to);
 }
 
-void Heartbeats::send_heartbeat(LinkId link, MessageType type, Node* to) {
+void Heartbeats::send_heartbeat(LinkId link, MessageType type, const Node* to) {
   std::vector<bus::Gossip> gossip = gossip_choice_.choose(to);
   if (type == MessageType::kMeet) gossip_choice_.add_slot_owners(gossip);
   send_heartbeat(link, type, to, {.gossip = std::move(gossip), .extensions = extensions_for(to)});
 }
 
-void Heartbeats::send_pong(LinkId link, Node* to, const bus::PingBody& ping) {
+void Heartbeats::send_pong(LinkId link, const Node* to, const bus::PingBody& ping) {
   std::vector<bus::Gossip> gossip = gossip_choice_.choose(to);
   if (to != nullptr && (bus_.is_flat || to->is_guccho())) gossip_choice_.add_answers(ping, gossip);
   send_heartbeat(link, MessageType::kPong, to, {.gossip = std::move(gossip), .extensions = extensions_for(to)});
 }
 
-void Heartbeats::send_greeting(LinkId link, MessageType type, Node* to) {
+void Heartbeats::send_greeting(LinkId link, MessageType type, const Node* to) {
   send_heartbeat(link, type, to, bus::PingBody());
 }
 
 // Its subscribers get no more messages from here, and it has no other way to learn that.
-void Heartbeats::send_farewell(Node& node) {
-  if (!node.is_guccho() || !node.link_open || node.in_handshake()) return;
+void Heartbeats::send_farewell(const Node& node) {
+  if (!node.is_guccho() || !links_->is_open(node) || node.in_handshake()) return;
   bus::Extensions x = extensions_for(&node);
   x.forgotten = {{.id = node.id, .ttl_s = static_cast<uint64_t>(kForgetBan.count())}};
-  send_heartbeat(node.link, MessageType::kPong, &node, {.gossip = {}, .extensions = std::move(x)});
-  step_->emit(CloseLink{.link = node.link});
-  nodes_.detach_link(node);
+  send_heartbeat(links_->link_of(node), MessageType::kPong, &node, {.gossip = {}, .extensions = std::move(x)});
+  links_->close_after_sending(node);
 }
 
-void Heartbeats::send_ping(Node& node) {
-  if (node.link_open) send_heartbeat(node.link, MessageType::kPing, &node);
+void Heartbeats::send_ping(const Node& node) {
+  if (links_->is_open(node)) send_heartbeat(links_->link_of(node), MessageType::kPing, &node);
 }
 
 void Heartbeats::broadcast_pong() {
   digests_.note_announced();
-  for (Node* n : nodes_) {
-    if (n == self_ || n->in_handshake() || !n->link_open) continue;
-    send_heartbeat(n->link, MessageType::kPong, n);
+  for (const Node* n : *nodes_) {
+    if (n == self_ || n->in_handshake() || !links_->is_open(*n)) continue;
+    send_heartbeat(links_->link_of(*n), MessageType::kPong, n);
   }
 }
 
-// A node that completed its handshake with us but has not sent us a PING since may have given up its own side: then it
-// answers us as a stranger, for ever. Until it shows that it knows us, it is asked again to meet us.
-void Heartbeats::repeat_meet(Node& n) {
-  if (!n.met_at || n.pinged_us || !n.link_open || n.ping_sent) return;
-  if (n.forgot_us_until > now()) return;  // a MEET would undo its FORGET
-  if (now() - std::max(*n.met_at, n.met_again) < timing_.handshake_timeout()) return;
-  n.met_again = now();
-  send_heartbeat(n.link, MessageType::kMeet, &n);
-}
-
-void Heartbeats::ping_if_due(Node& n) {
-  if (n.in_handshake() || !n.link_open) return;
+void Heartbeats::ping_if_due(const Node& n) {
+  if (n.in_handshake() || !links_->is_open(n)) return;
   const Millis half = timing_.peer_timeout() / 2;
   // An unanswered PING is repeated: its answer may have been lost with an earlier connection.
   const bool is_stale = !n.pong_received || now() > timing_.ping_due_after(n, *n.pong_received);
@@ -135,20 +123,20 @@ void Heartbeats::ping_if_due(Node& n) {
 void Heartbeats::ping_at_random() {
   if (last_random_ping_ && now() - *last_random_ping_ < kRandomPingPeriod) return;
   last_random_ping_ = now();
-  Node* oldest = nullptr;
+  const Node* oldest = nullptr;
   for (int i = 0; i < kRandomPeers; ++i) {
-    Node* n = nodes_[step_->rng.below(nodes_.size())];
-    if (n == self_ || n->in_handshake() || !n->link_open || n->ping_sent) continue;
+    const Node* n = (*nodes_)[step_->rng.below(nodes_->size())];
+    if (n == self_ || n->in_handshake() || !links_->is_open(*n) || n->ping_sent) continue;
     if (oldest == nullptr || n->pong_received < oldest->pong_received) oldest = n;
   }
   if (oldest == nullptr) return;
   std::vector<bus::Gossip> gossip = gossip_choice_.choose(oldest);
   gossip_choice_.add_questions(gossip);
-  send_heartbeat(oldest->link, MessageType::kPing, oldest,
+  send_heartbeat(links_->link_of(*oldest), MessageType::kPing, oldest,
                  {.gossip = std::move(gossip), .extensions = extensions_for(oldest)});
 }
 
-void Heartbeats::push_news(Node& n) {
+void Heartbeats::push_news(const Node& n) {
   bus_.is_flat ? void(news_for_.insert(n.id)) : send_ping(n);
 }
 
@@ -157,19 +145,8 @@ void Heartbeats::send_news() {
   if (now() < next_news_) return step_->wake_at(next_news_);
   next_news_ = now() + kNewsPause;
   for (const NodeId& id : std::exchange(news_for_, {})) {
-    if (Node* n = nodes_.find(id)) send_ping(*n);
+    if (const Node* n = nodes_->find(id)) send_ping(*n);
   }
-}
-
-void Heartbeats::greet(Node& node) {
-  node.recognised = false;
-  if (node.in_handshake() && node.asks_first) {
-    send_greeting(node.link, bus::MessageType::kPing, &node);
-    return;
-  }
-  // kFlagMeet stays until the PONG: a MEET that is lost with its link is sent again on the next one. A PING in its
-  // place would be answered too, but by a stranger, and only we would know the other.
-  send_heartbeat(node.link, node.has(bus::kFlagMeet) ? bus::MessageType::kMeet : bus::MessageType::kPing, &node);
 }
 
 }  // namespace guccho::cluster

@@ -4,14 +4,12 @@
 #include <fmt/core.h>
 
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/links/links.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
 #include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/bus_state.h"
 #include "node/cluster/state/failure_detector.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node_facts.h"
 
 namespace guccho::cluster {
 namespace {
@@ -31,13 +29,13 @@ bool Suspicions::spreads_failure(const Node& node) {
 }
 
 // The news cannot wait for the next heartbeat: every judge that suspects tells the suspect's replicas and other judges.
-void Suspicions::push_suspicion(Node& suspect) {
+void Suspicions::push_suspicion(const Node& suspect) {
   if (!spreads_failure(suspect)) return;
-  for (Node* r : suspect.replicas) {
+  for (const Node* r : suspect.replicas) {
     if (r != self_ && !r->has(bus::kFlagPfail | bus::kFlagFail)) heartbeats_.push_news(*r);
   }
   size_t pushed = 0;
-  for (Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n == self_ || n == &suspect || n->primary == &suspect || n->has(bus::kFlagPfail | bus::kFlagFail)) continue;
     if (!voters_.is_judge(*n)) continue;
     heartbeats_.push_news(*n);
@@ -45,7 +43,7 @@ void Suspicions::push_suspicion(Node& suspect) {
   }
 }
 
-void Suspicions::suspect(Node& node, const std::string& why) {
+void Suspicions::suspect(const Node& node, const std::string& why) {
   if (node.pfail_now() || node.failed()) return;
   failures_.set_suspected(node, true);
   step_->changed(Urgency::kTick);
@@ -55,14 +53,14 @@ void Suspicions::suspect(Node& node, const std::string& why) {
   mark_failed_if_agreed(node);
 }
 
-void Suspicions::on_evidence_of_death(Node& node, const char* evidence) {
+void Suspicions::on_evidence_of_death(const Node& node, const char* evidence) {
   // Only between Guccho nodes, and only of a process that we know has run: a peer that was never up since we started
   // may simply start later than we did.
   if (!node.is_guccho() || !node.answered_here || node.in_handshake()) return;
   suspect(node, evidence);
 }
 
-void Suspicions::detect_failure(Node& n) {
+void Suspicions::detect_failure(const Node& n) {
   if (n.in_handshake() || !n.ping_sent) return;
   const Micros silence = now() - std::max(*n.ping_sent, n.heard);
   if (silence > timing_.peer_timeout()) return suspect(n, "no answer within the node timeout");
@@ -72,27 +70,27 @@ void Suspicions::detect_failure(Node& n) {
   step_->changed(Urgency::kTick);
 }
 
-void Suspicions::add_failure_report(Node& about, const NodeId& reporter) {
+void Suspicions::add_failure_report(const Node& about, const NodeId& reporter) {
   if (!failures_.add_report(about, reporter)) return;
   step_->log(LogLevel::kVerbose,
              fmt::format("Node {} regards node {} as not reachable.", reporter.view(), about.id.view()));
 }
 
-void Suspicions::remove_failure_report(Node& about, const NodeId& reporter) {
+void Suspicions::remove_failure_report(const Node& about, const NodeId& reporter) {
   if (failures_.remove_report(about, reporter)) {
     step_->log(LogLevel::kVerbose, fmt::format("Node {} reaches node {} again.", reporter.view(), about.id.view()));
   }
 }
 
-size_t Suspicions::count_failure_reports(Node& about) {
+size_t Suspicions::count_failure_reports(const Node& about) {
   const auto& reports = failures_.fresh_reports(about, config_.node_timeout * kReportValidity);
   return static_cast<size_t>(std::ranges::count_if(reports, [&](const FailureReport& r) {
-    const Node* reporter = nodes_.find(r.reporter);
+    const Node* reporter = nodes_->find(r.reporter);
     return reporter != nullptr && voters_.is_judge(*reporter);
   }));
 }
 
-void Suspicions::mark_failed_if_agreed(Node& node) {
+void Suspicions::mark_failed_if_agreed(const Node& node) {
   if (!node.pfail_now() || node.failed()) return;  // nobody's word alone: we must not reach it ourselves
   const size_t agreeing = count_failure_reports(node) + (voters_.is_judge(*self_) ? 1 : 0);
   if (agreeing < voters_.judges_needed()) return;
@@ -101,11 +99,11 @@ void Suspicions::mark_failed_if_agreed(Node& node) {
   step_->changed(Urgency::kNow);
   step_->notice(fmt::format("Marking node {} as failed: a majority agrees.", node.id.view()));
   // Told to everybody, also by a replica: whoever reaches this node must agree from now on.
-  if (spreads_failure(node)) messenger_.broadcast(bus::MessageType::kFail, bus::FailBody{.failed = node.id});
+  if (spreads_failure(node)) links_->broadcast(bus::MessageType::kFail, bus::FailBody{.failed = node.id});
 }
 
-void Suspicions::on_fail_message(Node& sender, const NodeId& about) {
-  Node* n = nodes_.find(about);
+void Suspicions::on_fail_message(const Node& sender, const NodeId& about) {
+  const Node* n = nodes_->find(about);
   if (n == nullptr || n == self_ || n->failed()) return;
   step_->notice(fmt::format("Node {} announces that node {} has failed", sender.id.view(), about.view()));
   failures_.mark_failed(*n);
@@ -113,7 +111,7 @@ void Suspicions::on_fail_message(Node& sender, const NodeId& about) {
   step_->changed(Urgency::kNow);
 }
 
-void Suspicions::on_reachable(Node& node) {
+void Suspicions::on_reachable(const Node& node) {
   if (node.pfail()) {
     failures_.set_suspected(node, false);
     step_->changed(Urgency::kTick);

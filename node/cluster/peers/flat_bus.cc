@@ -2,6 +2,8 @@
 // own facts change, and digests show whether it has missed such news. See docs/internals/flat-bus.md.
 #include "node/cluster/peers/flat_bus.h"
 
+#include "node/cluster/links/links.h"
+#include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/digests.h"
 #include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/persisted.h"
@@ -12,9 +14,7 @@
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/bus_state.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/move_state.h"
-#include "node/cluster/state/node_facts.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/state/voter_register.h"
 
@@ -44,25 +44,25 @@ bool FlatBus::has_unusual_work() {
 void FlatBus::sweep() {
   if (now() < next_sweep_) return;
   next_sweep_ =
-      now() + std::max({2 * config_.node_timeout, timing_.peer_timeout() / 2, kTimePerSweptNode * std::ssize(nodes_)});
+      now() + std::max({2 * config_.node_timeout, timing_.peer_timeout() / 2, kTimePerSweptNode * std::ssize(*nodes_)});
   step_->log(LogLevel::kVerbose, "This node may have missed news: asking all nodes.");
-  for (Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n != self_ && !n->is_watched && !n->ping_sent) heartbeats_.send_ping(*n);
   }
 }
 
 // Both nodes get the same news within a node timeout, and make their digests with their next views.
-void FlatBus::compare_state(Node& voter) {
+void FlatBus::compare_state(const Node& voter) {
   if (!voter.digests || voter.digests->state == bus_.digests.state) return voter.differs_since.reset();
   if (!voter.differs_since) voter.differs_since = now();
-  if (now() - *voter.differs_since > timing_.peer_timeout() + config_.view_refresh + nodes_.pace()) sweep();
+  if (now() - *voter.differs_since > timing_.peer_timeout() + config_.view_refresh + nodes_->pace()) sweep();
 }
 
 bool FlatBus::has_formed() {
   const auto has_role = [](const Node* n) { return !n->is_primary() || n->owns_slots(); };
   const bool will_choose = has_place(*self_) && !config_.classic_voters && voters_.voter_count() > kMostClassicVoters;
   return slots_.assigned() == kSlotCount && !will_choose && !electorate_.list().joint &&
-         std::ranges::all_of(nodes_, has_role);
+         std::ranges::all_of(*nodes_, has_role);
 }
 
 // While a cluster forms, each node connects to all others and tells them each change, and all primaries vote.
@@ -71,28 +71,24 @@ void FlatBus::review_forming() {
     bus_.forming_until = now() + kLongestForming;
   } else if (bus_.forming_until && (now() >= *bus_.forming_until || !timing_.is_very_large() || has_formed())) {
     bus_.forming_until.reset();
-    nodes_.touch_all();
+    nodes_->touch_all();
   }
 }
 
 void FlatBus::tick() {
   review_forming();
   if (!bus_.is_flat) return;
-  if (std::exchange(bus_.is_quiet, !has_unusual_work()) && !bus_.is_quiet) nodes_.touch_all();
+  if (std::exchange(bus_.is_quiet, !has_unusual_work()) && !bus_.is_quiet) nodes_->touch_all();
   if (bus_.announced != digests_.hash_of_own_facts()) heartbeats_.broadcast_pong();
   if (slots_.assigned() < kSlotCount) sweep();
 }
 
-void FlatBus::on_flat_heartbeat(Node& sender, const bus::Message& m) {
+void FlatBus::on_flat_heartbeat(const Node& sender, const bus::Message& m) {
   const std::optional<bus::Digests>& told = std::get<bus::PingBody>(m.body).extensions.digests;
-  if (std::exchange(sender.digests, told) && !told) nodes_.touch(sender);
+  if (std::exchange(sender.digests, told) && !told) nodes_->touch(sender);
   if (!bus_.is_flat) return;
-  // No PING of that node may come any more (heartbeat.cc, repeat_meet).
-  if (told && sender.met_at && now() - *sender.met_at >= timing_.handshake_timeout()) sender.pinged_us = true;
-  if (sender.link.value == 0 && sender.connect_after > now() + kShortestReconnectPause) {
-    sender.connect_after = now();
-    nodes_.touch(sender);
-  }
+  if (told) membership_->on_digests(sender);
+  links_->end_pause(sender);
   // The sender checks its link to this node, and the link in the other direction may share that one's fate.
   const bool is_unchecked = !sender.ping_sent && now() - sender.last_ping > timing_.peer_timeout();
   if (m.header.type == bus::MessageType::kPing && !sender.is_watched && is_unchecked) heartbeats_.send_ping(sender);

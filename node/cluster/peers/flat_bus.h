@@ -11,12 +11,12 @@ class FlatBus : Context {
 
   void tick();
   // After the heartbeat's other parts were taken in.
-  void on_flat_heartbeat(Node& sender, const bus::Message& m);
+  void on_flat_heartbeat(const Node& sender, const bus::Message& m);
 
  private:
   bool has_unusual_work();
   void sweep();
-  void compare_state(Node& voter);
+  void compare_state(const Node& voter);
   bool has_formed();
   void review_forming();
 

@@ -4,38 +4,38 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/links/links.h"
+#include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
 #include "node/cluster/queries/bus_timing.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
 namespace {
 
-void take_incarnation(Node& node, uint32_t incarnation) {
+void take_incarnation(NodeTable& nodes, const Node& node, uint32_t incarnation) {
   if (std::exchange(node.incarnation, incarnation) == incarnation) return;
   node.answered_on_link.reset();
   if (node.told.root.name != TimelineName()) {
     node.former_copy = std::move(node.told.copy);
     node.former_told_at = node.told_at;
   }
-  node.told = {};
+  nodes.forget_history(node);
 }
 
 }  // namespace
 
 // In a large cluster the last answer may be old because nobody has asked. So a PING must have waited too.
 bool Incarnations::still_answers(const Node& node) const {
-  if (!node.link_open || !node.answered_on_link) return false;
+  if (!links_->is_open(node) || !node.answered_on_link) return false;
   const bool is_overdue = node.ping_sent && now() - *node.ping_sent > config_.node_timeout / 4;
   return !is_overdue || now() - *node.answered_on_link <= config_.node_timeout;
 }
 
 void Incarnations::send_rejection(LinkId link) {
-  bus::Message m{.header = messenger_.make_header(bus::MessageType::kPong, nullptr), .body = bus::PingBody()};
+  bus::Message m{.header = links_->make_header(bus::MessageType::kPong, nullptr), .body = bus::PingBody()};
   m.header.own->rejects_incarnation = true;
-  messenger_.send_message(link, std::move(m));
+  links_->send(link, std::move(m));
 }
 
 // A peer repeats its rejection with each PING, which is twice in a node timeout.
@@ -48,22 +48,23 @@ bool Incarnations::has_lasted() const {
   return service_.twin.is_duplicate && now() - service_.twin.since > 2 * config_.node_timeout;
 }
 
-bool Incarnations::admits_process(Node& sender, const MessageReceived& e) {
+bool Incarnations::admits_process(const Node& sender, const MessageReceived& e) {
   const bus::Header& h = e.message->header;
   if (h.type == bus::MessageType::kAlive) return true;  // it has no incarnation
   if (h.own && h.own->rejects_incarnation) {
     sender.heard = now();
+    membership_->note_spoken(sender);
     sender.rejected_us_at = now();
     service_.twin.has_rejections = true;
     return false;
   }
   const uint32_t incarnation = h.own ? h.own->incarnation : 0;
-  if (e.link == sender.link) {
-    take_incarnation(sender, incarnation);
+  if (e.link == links_->link_of(sender)) {
+    take_incarnation(*nodes_, sender, incarnation);
     sender.answered_on_link = now();
     sender.rejected_us_at.reset();
   } else if (incarnation == sender.incarnation || !still_answers(sender)) {
-    take_incarnation(sender, incarnation);
+    take_incarnation(*nodes_, sender, incarnation);
   } else {
     if (!sender.ping_sent) heartbeats_.send_ping(sender);
     const bool asks = h.type == bus::MessageType::kPing || h.type == bus::MessageType::kMeet;
@@ -80,7 +81,7 @@ void Incarnations::review_rejections() {
   if (!service_.twin.has_rejections) return;
   size_t rejecting = 0;
   size_t accepting = 0;
-  for (const Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     rejecting += rejects_this_process(*n) ? 1U : 0U;
     accepting += !rejects_this_process(*n) && still_answers(*n) ? 1U : 0U;
   }

@@ -10,7 +10,7 @@ class Incarnations : Context {
   using Context::Context;
 
   // Returns false if the message must be ignored. The sender is a known node.
-  bool admits_process(Node& sender, const MessageReceived& e);
+  bool admits_process(const Node& sender, const MessageReceived& e);
   // After each event.
   void review_rejections();
 

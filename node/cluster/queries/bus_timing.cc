@@ -1,20 +1,15 @@
 // Timeouts and periods of the bus. They grow while a large cluster forms or is overloaded (docs/internals/flat-bus.md).
 #include "node/cluster/queries/bus_timing.h"
 
+#include "node/cluster/membership/membership.h"
 #include "node/cluster/quorum/voter_choice.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/bus_state.h"
-#include "node/cluster/state/failure_detector.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node_facts.h"
 #include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
 namespace {
 
-constexpr Millis kLongestReconnectPause{1000};
-// These bound the rates of attempts to connect and of sweeps by the cluster's size.
-constexpr Millis kTimePerDial{10};
 constexpr Millis kLongestTimeout{15'000};  // the default node timeout of Redis
 constexpr int kRoundTripsAwaited = 16;
 constexpr int kRoundTripsPerRepeat = 8;
@@ -30,7 +25,7 @@ bool BusTiming::is_near(const Node& n) const {
 }
 
 bool BusTiming::is_very_large() const {
-  return bus_.is_flat && nodes_.size() > kMostClassicVoters;
+  return bus_.is_flat && nodes_->size() > kMostClassicVoters;
 }
 
 // When all answers are late, the machines are overloaded, and suspicions and new links would keep them so.
@@ -49,14 +44,14 @@ Micros BusTiming::repeat_period(Millis shortest) const {
 
 // A primary that is cut off must stop serving by the time at which the voters may replace it.
 Millis BusTiming::silence_timeout(const Node& n) const {
-  const bool guards_writes = !bus_.forming_until && slot_primary(*self_) && voters_.is_voter(n);
+  const bool guards_writes = !bus_.forming_until && is_slot_owner(*self_) && voters_.is_voter(n);
   return guards_writes ? config_.node_timeout : peer_timeout();
 }
 
 bool BusTiming::is_watched(const Node& n) const {
   if (!bus_.is_flat || !bus_.is_quiet || is_near(n)) return true;
   // Only a node that knows this one sends digests, and it has then heard of this one too.
-  if (!n.digests || (n.met_at && !n.pinged_us) || n.has(bus::kFlagPfail | bus::kFlagFail)) return true;
+  if (!n.digests || membership_->may_not_know_us(n) || n.has(bus::kFlagPfail | bus::kFlagFail)) return true;
   return n.is_primary() && self_->is_primary() && n.config_epoch == self_->config_epoch;  // a collision
 }
 
@@ -70,17 +65,6 @@ Instant BusTiming::ping_due_after(const Node& n, Instant answered) const {
   // The voter waits longer, so that the two PINGs do not cross.
   const Millis silence = voters_.is_voter(n) ? half * 4 / 5 : half;
   return std::min(std::max(answered, n.heard) + silence, answered + 2 * peer_timeout());
-}
-
-// A node that comes back connects by itself, which ends the pause.
-Micros BusTiming::reconnect_pause(const Node& n) const {
-  if (!bus_.is_flat || !n.failed()) return kShortestReconnectPause;
-  const Micros longest = std::max<Micros>(kLongestReconnectPause, kTimePerDial * (is_near(n) ? 0 : std::ssize(nodes_)));
-  return std::clamp<Micros>(failures_.failed_for(n) / 4, kShortestReconnectPause, longest);
-}
-
-Millis BusTiming::handshake_timeout() const {
-  return std::max(config_.node_timeout, Millis{1000});
 }
 
 Millis BusTiming::probe_timeout() const {

@@ -23,12 +23,7 @@ class BusTiming : Context {
   bool is_watched(const Node& n) const;
   // A watched node that has answered before gets its next PING after this instant.
   Instant ping_due_after(const Node& n, Instant answered) const;
-  // Between two attempts to connect.
-  Micros reconnect_pause(const Node& n) const;
-  // A handshake is given up after T, but not sooner than a second: the other side may be starting.
-  Millis handshake_timeout() const;
 
- private:
   bool is_near(const Node& n) const;
 };
 

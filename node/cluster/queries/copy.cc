@@ -3,10 +3,10 @@
 // The timeline histories decide. The data generations and shard IDs below them are for copies of an unknown root.
 #include "node/cluster/queries/copy.h"
 
+#include "node/cluster/links/links.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/move_checks.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
 #include "node/cluster/state/service_state.h"
 #include "node/timelines/comparison.h"
@@ -21,9 +21,9 @@ constexpr size_t kTimelinesForOtherShards = 2;
 
 bool Copies::leaves_emptied_shard(const Node& primary) const {
   const Node& former = self_->shard_primary();
-  if (former.owns_slots() || primary.shard_id == own_.shard_id) return false;
+  if (former.owns_slots() || primary.shard_id == self_->shard_id) return false;
   // Replicas of a Redis 7.0 primary each have a shard ID of their own, which proves nothing.
-  if (former.shard_id == own_.shard_id && !data_.shard_made_up && !primary.shard_id.is_null()) return true;
+  if (former.shard_id == self_->shard_id && !data_.shard_made_up && !primary.shard_id.is_null()) return true;
   const NodeId& ours = self_->primary_at_start;
   return !ours.is_null() && !primary.primary_at_start.is_null() && primary.primary_at_start != ours;
 }
@@ -38,7 +38,7 @@ bool Copies::holds_nothing_of(const Node& primary) const {
   if (source.is_null()) return true;
   if (source == primary.id) return false;
   if (source == self_->id) return data_.non_empty.empty();
-  const Node* node = nodes_.find(source);
+  const Node* node = nodes_->find(source);
   if (node == nullptr || node->primary == &primary) return false;
   const NodeId& shard = node->shard_id;
   return !shard.is_null() && !primary.shard_id.is_null() && shard != primary.shard_id;
@@ -75,7 +75,8 @@ bool Copies::receives_copy() const {
 // FAIL outlasts a primary's return by twice the node timeout. Meanwhile the primary feeds us or asks us to take over.
 bool Copies::primary_is_back_with_more() const {
   const Node& primary = *self_->primary;
-  const bool answers = primary.link_open && primary.answered_here && now() - primary.heard < config_.node_timeout;
+  const bool answers =
+      links_->is_open(primary) && primary.answered_here && now() - primary.heard < config_.node_timeout;
   if (!answers || data_.replication.link_up) return false;
   return data_.held_partial || (!primary.generation.awaiting_takeover && rank_copies(primary, *self_) > 0);
 }

@@ -40,7 +40,7 @@ std::optional<Instant> CopyAge::last_in_sync() const {
   return data_.replication.down_since ? data_.replication.down_since : data_.linked_until;
 }
 
-void CopyAge::note_serving(Node& primary) const {
+void CopyAge::note_serving(const Node& primary) const {
   // A network that heals delivers old messages, even those of a dead sender. A primary that serves soon sends more.
   if (primary.heard != Instant{} && now() - primary.heard > 2 * config_.node_timeout) {
     primary.late_until = now() + kLateBurst;

@@ -12,7 +12,7 @@ class CopyAge : Context {
   using Context::Context;
 
   // Call it before Node::heard is updated.
-  void note_serving(Node& primary) const;
+  void note_serving(const Node& primary) const;
   // This replica's copy is too old if its primary has served within this time. Zero for a fresh copy.
   std::chrono::seconds needed_silence() const;
   bool has_served_within(const Node& primary, const Node& replica, Micros time) const;

@@ -3,17 +3,16 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/links/links.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/round.h"
 #include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/move_state.h"
-#include "node/cluster/state/node_facts.h"
 
 namespace guccho::cluster {
 
 bool MoveChecks::can_confirm(const Node& from, const Node& to) const {
-  return std::ranges::none_of(nodes_, [&](const Node* n) {
+  return std::ranges::none_of(*nodes_, [&](const Node* n) {
     return n->version.lacks_claims() && (voters_.is_voter(*n) || n == &to || n->primary == &from || n->primary == &to);
   });
 }
@@ -23,8 +22,8 @@ std::string MoveChecks::obstacle_to_claim(const bus::Claim& claim) const {
     return fmt::format("Replica {} may have been elected, and has not told the outcome", candidate->view());
   }
   Round trial(*this);
-  for (const Node* n : nodes_) {
-    if (n != self_ && is_reachable(*n)) trial.add_acceptance(n->id);
+  for (const Node* n : *nodes_) {
+    if (n != self_ && links_->is_reachable(*n)) trial.add_acceptance(n->id);
   }
   return trial.is_won(true) ? "" : "This node does not reach a majority of the voters";
 }

@@ -13,8 +13,8 @@ bool Siblings::goes_first(const Node& sibling) const {
   return sibling.is_guccho() && sibling.id < self_->id && !sibling.has(kUnreachable);
 }
 
-std::vector<Node*> Siblings::electable() const {
-  std::vector<Node*> siblings = self_->primary->replicas;
+std::vector<const Node*> Siblings::electable() const {
+  std::vector<const Node*> siblings = self_->primary->replicas;
   std::erase_if(siblings, [&](const Node* r) {
     return r == self_ || r->has(bus::kFlagNoFailover) || origin_of(r->told.copy, *r->primary) == Origin::kForeign ||
            !acceptor_.may_be_elected(*r, {.boot = r->generation.boot});

@@ -12,7 +12,7 @@ class Siblings : Context {
   using Context::Context;
 
   bool goes_first(const Node& sibling) const;
-  std::vector<Node*> electable() const;
+  std::vector<const Node*> electable() const;
   uint32_t own_rank() const;
 };
 

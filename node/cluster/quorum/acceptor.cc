@@ -4,7 +4,7 @@
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/quorum/conflicts.h"
 #include "node/cluster/roles/roster.h"
-#include "node/cluster/state/membership.h"
+#include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
 
@@ -105,7 +105,7 @@ void Acceptor::void_rosters_of(const NodeId& candidate, ConfigEpoch epoch) {
 
 void Acceptor::learn_rosters(const bus::Ledger& ledger) {
   for (const bus::Roster& roster : ledger.rosters) {
-    if (nodes_.contains(roster.primary)) store_roster(roster);
+    if (nodes_->contains(roster.primary)) store_roster(roster);
   }
 }
 
@@ -133,16 +133,26 @@ void Acceptor::drop_claim(const bus::Claim& claim) {
 
 void Acceptor::drop_outdated() {
   const bool had_votes = std::erase_if(votes_, [this](const bus::OpenVote& vote) { return !still_matters(vote); }) != 0;
-  if (rosters_.drop_forgotten(nodes_) || had_votes) files_->prune_state_file_later();
+  if (rosters_.drop_forgotten(*nodes_) || had_votes) files_->prune_state_file_later();
 }
 
 void Acceptor::reset(bool is_hard) {
-  require(nodes_.size() == 1, "a voter forgets its promises only with its cluster");
+  require(nodes_->size() == 1, "a voter forgets its promises only with its cluster");
   votes_.clear();
   claims_.clear();
   refused_up_to_ = ConfigEpoch();
   rosters_ = RosterStore();
   if (is_hard) epochs_ = EpochClock();
+}
+
+bus::Ledger Acceptor::ledger() const {
+  bus::Ledger ledger{.owners = {}, .claims = claims_, .votes = votes_, .rosters = rosters_.all()};
+  for (const Node* n : *nodes_) {
+    if (is_slot_owner(*n)) ledger.owners.push_back({n->config_epoch, n->id, slots_.claimed_by(*n)});
+  }
+  // The receiver must see a slot pass to its new owner before the old owner takes a greater epoch.
+  std::ranges::stable_sort(ledger.owners, {}, &bus::UpdateBody::config_epoch);
+  return ledger;
 }
 
 bool Acceptor::holds(const bus::Claim& claim) const {

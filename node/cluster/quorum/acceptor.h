@@ -71,6 +71,8 @@ class Acceptor : Context {
   const std::vector<bus::Claim>& claims() const { return claims_; }
   const RosterStore& rosters() const { return rosters_; }
   ConfigEpoch refused_up_to() const { return refused_up_to_; }
+  // Returns the owners, claims, votes and rosters that this node knows.
+  bus::Ledger ledger() const;
   bool holds(const bus::Claim& claim) const;
   // Returns the first open claim that names the node, or null.
   const bus::Claim* claim_about(const NodeId& node) const;
@@ -98,7 +100,7 @@ class Acceptor : Context {
   std::optional<std::string> find_newer_owner(const Proposal& proposal) const;
   std::optional<NodeId> find_open_vote(const Proposal& proposal, bool of_reelection) const;
   bool has_refused(const bus::Claim& claim) const;
-  bool is_replaced(Node& to, const bus::Claim& claim) const;
+  bool is_replaced(const Node& to, const bus::Claim& claim) const;
   bool still_matters(const bus::OpenVote& vote) const;
   bool may_depose(const bus::OpenVote& vote, const NodeId& primary) const;
   std::optional<bus::OpenVote> own_candidacy() const;

@@ -4,7 +4,6 @@
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/roster.h"
 #include "node/cluster/state/candidacy.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
@@ -56,7 +55,7 @@ std::optional<std::string> Acceptor::find_newer_owner(const Proposal& proposal) 
   if (proposal.claim != nullptr) {
     const bus::Claim& claim = *proposal.claim;
     const bool has_lost_some = proposal.decision == Decision::kClaim && is_partly_lost(claim);
-    return text_if(has_lost_some || is_replaced(*nodes_.find(claim.to), claim), "the slots have another owner");
+    return text_if(has_lost_some || is_replaced(*nodes_->find(claim.to), claim), "the slots have another owner");
   }
   const bus::Header& request = *proposal.request;
   std::optional<std::string> newer;
@@ -77,7 +76,7 @@ std::optional<NodeId> Acceptor::find_open_vote(const Proposal& proposal, bool of
   };
   // A vote about the predecessor of a winner may still depose that winner.
   const auto threatens = [this](const bus::OpenVote& vote, const NodeId& primary) {
-    const Node* node = nodes_.find(primary);
+    const Node* node = nodes_->find(primary);
     return (vote.primary == primary || (node != nullptr && is_against(vote, *node))) && still_matters(vote);
   };
   const bus::Claim* claim = proposal.claim;
@@ -117,8 +116,8 @@ bool Acceptor::may_be_elected(const Node& candidate, const bus::Standing& standi
 
 // A win by this vote would still take slots from their owner.
 bool Acceptor::still_matters(const bus::OpenVote& vote) const {
-  const Node* primary = nodes_.find(vote.primary);
-  if (!nodes_.contains(vote.candidate) || primary == nullptr) return false;
+  const Node* primary = nodes_->find(vote.primary);
+  if (!nodes_->contains(vote.candidate) || primary == nullptr) return false;
   if (primary->is_primary()) return primary->config_epoch.value <= vote.epoch.value;
   // It has a successor, which may have won in an earlier epoch.
   return rosters_.binding(vote.candidate) != nullptr &&
@@ -127,7 +126,7 @@ bool Acceptor::still_matters(const bus::OpenVote& vote) const {
 
 // A re-election would also depose the silent winner that it is meant against.
 bool Acceptor::may_depose(const bus::OpenVote& vote, const NodeId& primary) const {
-  const Node* node = vote.candidate == vote.primary ? nodes_.find(primary) : nullptr;
+  const Node* node = vote.candidate == vote.primary ? nodes_->find(primary) : nullptr;
   return (vote.primary == primary || (node != nullptr && is_against(vote, *node))) && still_matters(vote);
 }
 
@@ -136,33 +135,33 @@ bool Acceptor::may_be_deposed(const NodeId& primary, const std::vector<bus::Open
 }
 
 bool Acceptor::is_against(const bus::OpenVote& vote, const Node& primary) const {
-  const Node* named = nodes_.find(vote.primary);
+  const Node* named = nodes_->find(vote.primary);
   if (named == nullptr || vote.candidate == primary.id || vote.epoch.value <= primary.config_epoch.value) return false;
   if (named == &primary || named->primary == &primary) return true;
   if (named->owns_slots()) return false;
   if (!named->shard_id.is_null()) return named->shard_id == primary.shard_id;
   // After a restart the shard of a dead node is unknown. But a known winner has left this primary its slots.
-  const Node* winner = nodes_.find(vote.candidate);
+  const Node* winner = nodes_->find(vote.candidate);
   return !(primary.owns_slots() && winner != nullptr && winner->owns_slots() &&
            winner->config_epoch.value >= vote.epoch.value);
 }
 
 bool Acceptor::is_open(const bus::Claim& claim) const {
-  const Node* from = nodes_.find(claim.from);
-  if (from == nullptr || !nodes_.contains(claim.to) || claim.moved.empty()) return false;
+  const Node* from = nodes_->find(claim.from);
+  if (from == nullptr || !nodes_->contains(claim.to) || claim.moved.empty()) return false;
   return from->is_primary() && from->config_epoch < claim.epoch && slots_.owns_all(*from, SlotSet::of(claim.moved));
 }
 
 // All slots of a claim pass at once. So the others may have passed too, and have left the target's shard since.
 bool Acceptor::is_partly_lost(const bus::Claim& claim) const {
-  Node* from = nodes_.find(claim.from);
-  if (from == nullptr || !nodes_.contains(claim.to) || from->config_epoch >= claim.epoch) return false;
+  const Node* from = nodes_->find(claim.from);
+  if (from == nullptr || !nodes_->contains(claim.to) || from->config_epoch >= claim.epoch) return false;
   const auto owned = slots_.of(*from);
   return owned && owned->intersects(SlotSet::of(claim.moved)) && !is_open(claim);
 }
 
 // Whether another node has taken the place of `to`.
-bool Acceptor::is_replaced(Node& to, const bus::Claim& claim) const {
+bool Acceptor::is_replaced(const Node& to, const bus::Claim& claim) const {
   bool replaced = !to.is_primary() || to.config_epoch >= claim.epoch;
   SlotSet lost = SlotSet::of(claim.kept);
   if (const auto owned = slots_.of(to)) lost -= *owned;
@@ -172,7 +171,7 @@ bool Acceptor::is_replaced(Node& to, const bus::Claim& claim) const {
   });
   if (replaced || !claim.kept.empty() || to.shard_id.is_null()) return replaced;
   // The successor of a primary without slots takes none from it.
-  return std::ranges::any_of(nodes_, [&](const Node* n) {
+  return std::ranges::any_of(*nodes_, [&](const Node* n) {
     return n != &to && n->is_primary() && n->shard_id == to.shard_id && n->config_epoch > claim.kept_epoch;
   });
 }

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "node/cluster/state/node.h"
+#include "node/cluster/common/node.h"
 
 namespace guccho::cluster {
 

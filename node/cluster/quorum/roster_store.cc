@@ -1,11 +1,9 @@
 // The rosters of one primary are ordered by epoch, then by number.
 #include "node/cluster/quorum/roster_store.h"
 
-#include <algorithm>
 #include <tuple>
 
 #include "node/cluster/roles/roster.h"
-#include "node/cluster/state/membership.h"
 
 namespace guccho::cluster {
 
@@ -41,7 +39,7 @@ bool RosterStore::store(const bus::Roster& roster) {
   return true;
 }
 
-bool RosterStore::drop_forgotten(const Membership& nodes) {
+bool RosterStore::drop_forgotten(const NodeTable& nodes) {
   return std::erase_if(rosters_, [&](const bus::Roster& roster) { return !nodes.contains(roster.primary); }) != 0;
 }
 

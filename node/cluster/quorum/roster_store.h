@@ -9,11 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "node/bus/message.h"
+#include "node/cluster/common/node_table.h"
 
 namespace guccho::cluster {
-
-class Membership;
 
 class RosterStore {
  public:
@@ -33,7 +31,7 @@ class RosterStore {
   // Returns false, and stores nothing, unless the roster is newer than the known one.
   bool store(const bus::Roster& roster);
   // Returns false if all primaries are still known.
-  bool drop_forgotten(const Membership& nodes);
+  bool drop_forgotten(const NodeTable& nodes);
 
  private:
   std::vector<bus::Roster> rosters_;

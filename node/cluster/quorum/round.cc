@@ -2,7 +2,6 @@
 #include "node/cluster/quorum/round.h"
 
 #include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
@@ -56,7 +55,7 @@ Tally Round::count(std::span<const NodeId> voters, bool with_self) const {
   const Acceptor& acceptor = context_->acceptor_;
   Tally tally = context_->voters_.tally();
   const auto add_voter = [&](const NodeId& id) {
-    const Node* voter = context_->nodes_.find(id);
+    const Node* voter = context_->nodes_->find(id);
     if (voter == nullptr) return;
     tally.add(*voter, acceptor.may_be_deposed(id, acceptor.votes()) || acceptor.may_be_deposed(id, told_.votes));
   };
@@ -68,7 +67,7 @@ Tally Round::count(std::span<const NodeId> voters, bool with_self) const {
 bool Round::depends_on_doubtful_voters() const {
   Tally all = context_->voters_.tally();
   for (const NodeId& id : accepted()) {
-    if (const Node* voter = context_->nodes_.find(id)) all.add(*voter);
+    if (const Node* voter = context_->nodes_->find(id)) all.add(*voter);
   }
   return all.is_majority() && !is_won(false);
 }
@@ -76,7 +75,7 @@ bool Round::depends_on_doubtful_voters() const {
 bool Round::is_split() const {
   if (refused().empty()) return false;
   std::vector<NodeId> present;
-  for (const Node* n : context_->nodes_) {
+  for (const Node* n : *context_->nodes_) {
     if (!n->has(kUnreachable) && context_->voters_.is_voter(*n)) present.push_back(n->id);
   }
   if (!count(present, false).is_majority()) return false;

@@ -2,8 +2,8 @@
 // of the primaries that own slots.
 #pragma once
 
+#include "node/cluster/common/node.h"
 #include "node/cluster/quorum/voter_list.h"
-#include "node/cluster/state/node.h"
 
 namespace guccho::cluster {
 
@@ -24,7 +24,7 @@ class Tally {
   // Ignores a node that is no voter. A primary that may have a successor still counts on a list.
   void add(const Node& node, bool may_have_successor = false) {
     if (is_on_list(list_, node.id)) ++listed_.counted;
-    if (slot_primary(node) && !may_have_successor) ++primaries_.counted;
+    if (is_slot_owner(node) && !may_have_successor) ++primaries_.counted;
   }
   // Adds a node that this node has forgotten, if it is on the list.
   void add_forgotten(const NodeId& id) { listed_.counted += is_on_list(list_, id) ? 1 : 0; }

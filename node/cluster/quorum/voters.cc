@@ -2,9 +2,8 @@
 // us. How the list comes about is in electorate.cc.
 #include "node/cluster/quorum/voters.h"
 
+#include "node/cluster/links/links.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node_facts.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/voter_register.h"
 
@@ -39,7 +38,7 @@ bool Voters::votes_by_primaries() const {
 }
 
 bool Voters::is_voter(const Node& node) const {
-  return (votes_by_list() && is_on_list(electorate_.list(), node.id)) || (votes_by_primaries() && slot_primary(node));
+  return (votes_by_list() && is_on_list(electorate_.list(), node.id)) || (votes_by_primaries() && is_slot_owner(node));
 }
 
 bool Voters::has_our_founder(const Node& n) const {
@@ -60,14 +59,14 @@ size_t Voters::quorum() const {
 
 bool Voters::reaches_quorum() const {
   Tally voters = tally();
-  for (const Node* n : nodes_) {
-    if (is_reachable(*n)) voters.add(*n);
+  for (const Node* n : *nodes_) {
+    if (links_->is_reachable(*n)) voters.add(*n);
   }
   return voters.is_majority();
 }
 
 bool Voters::is_judge(const Node& node) const {
-  return votes_by_list() && !is_small_list() ? is_on_list(electorate_.list(), node.id) : slot_primary(node);
+  return votes_by_list() && !is_small_list() ? is_on_list(electorate_.list(), node.id) : is_slot_owner(node);
 }
 
 size_t Voters::judges_needed() const {
@@ -129,21 +128,21 @@ const Census& Voters::census() const {
 // meet one of our list.
 bool Voters::wants_primaries() const {
   if (slot_primaries() >= kMinVoters) return true;
-  return std::any_of(nodes_.begin(), nodes_.end(),
+  return std::any_of(nodes_->begin(), nodes_->end(),
                      [](const Node* n) { return n->is_redis() && (n->is_replica() || n->owns_slots()); });
 }
 
 std::vector<NodeId> Voters::slot_owners() const {
   std::vector<NodeId> out;
-  for (const Node* n : nodes_) {
-    if (slot_primary(*n)) out.push_back(n->id);
+  for (const Node* n : *nodes_) {
+    if (is_slot_owner(*n)) out.push_back(n->id);
   }
   return out;
 }
 
 bool Voters::may_be_replaced_unseen() const {
   if (!electorate_.unsure() || electorate_.list().version != 0 || service_.alone_by_order) return false;
-  return slot_primaries() < kMinVoters && nodes_.size() >= kMinVoters;
+  return slot_primaries() < kMinVoters && nodes_->size() >= kMinVoters;
 }
 
 // Whose reach decides: the voters who could elect somebody in our place, or, of a small list, who could have made it
@@ -152,7 +151,7 @@ void Voters::count_reach() const {
   Tally heard = tally();
   Tally steady = tally();
   const bool by_list = votes_by_list();
-  for (const Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n->has(kUnreachable) || n->lacks_our_answer || !is_voter(*n) || (by_list && n == self_ && electorate_.unsure()))
       continue;
     heard.add(*n);
@@ -167,7 +166,7 @@ void Voters::count_slots() const {
   census_.size = 0;
   census_.slots_pfail = 0;
   census_.slots_fail = 0;
-  for (const Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (!n->owns_slots()) continue;
     if (n->is_primary()) ++census_.size;
     if (n->failed()) census_.slots_fail = static_cast<uint16_t>(census_.slots_fail + n->slot_count);

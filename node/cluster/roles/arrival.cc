@@ -6,11 +6,10 @@
 
 #include "node/cluster/claim_text.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/links/links.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/bus_timing.h"
-#include "node/cluster/queries/shards.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/roles/leftovers.h"
@@ -18,7 +17,6 @@
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/roles/whole_slots.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
@@ -60,9 +58,9 @@ void Arrivals::ask_for_outcome() {
     moves_.arrival.query_at = now() + timing_.repeat_period(kQueryPeriod);
     if (moves_.arrival.query == 0) moves_.arrival.query = step_->rng.next() | 1U;
     const bus::Claim query = query_of();
-    for (Node* n : nodes_) {
+    for (const Node* n : *nodes_) {
       if (n != self_ && (n->id == query.from || voters_.is_voter(*n))) {
-        messenger_.send_claim_message(*n, bus::ClaimBody::Step::kQuery, query);
+        links_->send_claim(*n, bus::ClaimBody::Step::kQuery, query);
       }
     }
   }
@@ -70,8 +68,8 @@ void Arrivals::ask_for_outcome() {
 }
 
 // Returns the slot's owner if that node has got the slot since the move began. Otherwise null.
-Node* Arrivals::later_owner(Slot slot) const {
-  Node* owner = slots_.owner(slot);
+const Node* Arrivals::later_owner(Slot slot) const {
+  const Node* owner = slots_.owner(slot);
   if (owner == nullptr || owner->id == own_.arrival.from) return nullptr;
   // Once the source has given the slots up, the table may show a former owner again. That proves nothing.
   const bool is_later = owner->config_epoch > own_.arrival.from_epoch && !slots_.is_unclaimed(slot);
@@ -97,13 +95,13 @@ Answer Arrivals::handle(const request::OfferClaim& r) {
   if (service_.absence.active || data_.awaiting.active || manual_.until) {
     return refuse(Refusal::Kind::kUndecided, "TRYAGAIN The target may be replaced by a replica");
   }
-  for (const Node* peer : shards_.shard_peers(*self_)) {
+  for (const Node* peer : nodes_->shard_peers(*self_)) {
     if (std::ranges::count(r.copies, peer->id) != 0) continue;
     return refuse(Refusal::Kind::kUndecided,
                   fmt::format("TRYAGAIN replica {} of the target does not confirm the keys", peer->id.view()));
   }
   uint64_t newest = acceptor_.current_epoch().value;
-  for (const Node* n : nodes_) newest = std::max(newest, n->config_epoch.value);
+  for (const Node* n : *nodes_) newest = std::max(newest, n->config_epoch.value);
   acceptor_.observe_epoch(CurrentEpoch(newest + 1));
   moves_.arrival = {.offered = true, .query = 0, .query_at = now() + timing_.repeat_period(kQueryPeriod)};
   step_->changes.note_topology();
@@ -132,7 +130,7 @@ void Arrivals::on_own_slots(const bus::UpdateBody& body) {
     const Node* owner = slots_.owner(s);
     if (owner == nullptr || owner->config_epoch < body.config_epoch || slots_.is_unclaimed(s)) slots_.assign(s, *self_);
   });
-  self_->config_epoch = body.config_epoch;
+  nodes_->set_config_epoch(*self_, body.config_epoch);
   acceptor_.observe_epoch(CurrentEpoch(body.config_epoch.value));
   step_->notice(fmt::format("Slots {} are this node's now, in epoch {}", slots.str(), body.config_epoch.value));
   moves_.remains -= slots;
@@ -141,12 +139,12 @@ void Arrivals::on_own_slots(const bus::UpdateBody& body) {
   heartbeats_.broadcast_pong();
 }
 
-void Arrivals::on_arrival_query(Node& sender, const bus::Claim& claim) {
+void Arrivals::on_arrival_query(const Node& sender, const bus::Claim& claim) {
   // All slots of a claim pass at once, so one is proof. The others may have left by a later move.
   const auto owned = slots_.of(*self_);
   const bool idle = claim.from == self_->id && self_->is_primary() && moves_.leaving.peer != sender.id &&
                     acceptor_.claim_about(self_->id) == nullptr && owned && owned->intersects(SlotSet::of(claim.moved));
-  messenger_.send_claim_message(sender, idle ? bus::ClaimBody::Step::kIdle : bus::ClaimBody::Step::kNews, claim);
+  links_->send_claim(sender, idle ? bus::ClaimBody::Step::kIdle : bus::ClaimBody::Step::kNews, claim);
 }
 
 void Arrivals::on_source_idle(const Node& sender, const bus::Claim& claim) {
@@ -156,17 +154,17 @@ void Arrivals::on_source_idle(const Node& sender, const bus::Claim& claim) {
 void Arrivals::review() {
   const Arrival& arrival = own_.arrival;
   if (arrival.from.is_null()) return;
-  const Node* source = nodes_.find(arrival.from);
+  const Node* source = nodes_->find(arrival.from);
   const Slot first = arrival.slots.ranges().front().first;
   // A replica gets its primary's data. The copy of a forgotten source's slots may be the only one, and stays.
   if (source == nullptr) leftovers_.withdraw_proof(std::exchange(own_.arrival.slots, {}));
   if (self_->is_replica() || slots_.owner(first) == self_ || source == nullptr) return end_arrival();
   bool elsewhere = later_owner(first) != nullptr;
-  Node* successor = nullptr;
+  const Node* successor = nullptr;
   if (elsewhere) {
     // A successor that this node has not heard of may have got all slots, and passed only some of them on.
     arrival.slots.for_each([&](Slot slot) {
-      Node* owner = later_owner(slot);
+      const Node* owner = later_owner(slot);
       if (owner == nullptr && moves_.arrival.offered) elsewhere = false;
       if (owner != nullptr && owner != self_ && owner->shard_id == self_->shard_id) successor = owner;
     });

@@ -14,7 +14,7 @@ class Arrivals : Context {
   Answer handle(const request::EndArrival& r);
   // A peer says that this node has a newer epoch than it knows of.
   void on_own_slots(const bus::UpdateBody& body);
-  void on_arrival_query(Node& sender, const bus::Claim& claim);
+  void on_arrival_query(const Node& sender, const bus::Claim& claim);
   void on_source_idle(const Node& sender, const bus::Claim& claim);
   // After each event.
   void review();
@@ -24,7 +24,7 @@ class Arrivals : Context {
   void drop_copy();
   bus::Claim query_of() const;
   void ask_for_outcome();
-  Node* later_owner(Slot slot) const;
+  const Node* later_owner(Slot slot) const;
 };
 
 }  // namespace guccho::cluster

@@ -5,7 +5,6 @@
 #include "node/cluster/persisted.h"
 #include "node/cluster/roles/roots.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
 
 namespace guccho::cluster {
 
@@ -24,7 +23,7 @@ void Generations::on_event(const FilesEnded&) {
 }
 
 void Generations::on_event(const SyncedFrom& e) {
-  Node* primary = nodes_.find(e.primary);
+  const Node* primary = nodes_->find(e.primary);
   // A node that was promoted while it loaded holds its own data by now.
   if (primary == nullptr || self_->is_primary()) return;
   data_.held_partial = false;

@@ -6,7 +6,6 @@
 #include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
@@ -26,7 +25,7 @@ void ManualFailovers::begin() {
 }
 
 // As the primary. Writes are held back for twice the time, so that a winner's announcement finds none accepted.
-void ManualFailovers::on_manual_start(Node& sender) {
+void ManualFailovers::on_manual_start(const Node& sender) {
   if (!self_->is_primary() || sender.primary != self_ || data_.awaiting.active || data_.restart.waits) return;
   begin();
   manual_.replica = sender.id;
@@ -57,7 +56,7 @@ void ManualFailovers::tick() {
   step_->wake_at(*m.until);
   if (self_->is_primary()) {
     // The replica waits for our final offset: tell it as soon as it is known, and again until it acts.
-    Node* replica = nodes_.find(m.replica);
+    const Node* replica = nodes_->find(m.replica);
     if (m.writes_stopped && replica != nullptr) heartbeats_.send_ping(*replica);
     return;
   }

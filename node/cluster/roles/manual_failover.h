@@ -10,7 +10,7 @@ class ManualFailovers : Context {
   using Context::Context;
 
   void begin();
-  void on_manual_start(Node& sender);
+  void on_manual_start(const Node& sender);
   void on_paused_primary(ReplOffset offset);
   void tick();
   void end();

@@ -6,18 +6,16 @@
 #include "node/cluster/roles/members.h"
 
 #include "node/cluster/files/state_files.h"
-#include "node/cluster/messages/health_note.h"
+#include "node/cluster/links/health_note.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
 #include "node/cluster/queries/bus_timing.h"
-#include "node/cluster/queries/shards.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/tally.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/roles/roster.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node_facts.h"
 
 namespace guccho::cluster {
 namespace {
@@ -47,7 +45,7 @@ void InSyncReplicas::follow_progress(Awaited& a, bool stood_still) {
   }
   if (stood_still && a.keeps_up) a.progress_at = now();
   a.keeps_up =
-      progress != nullptr && nodes_.find(a.member.node) != nullptr && now() - a.progress_at <= config_.node_timeout;
+      progress != nullptr && nodes_->find(a.member.node) != nullptr && now() - a.progress_at <= config_.node_timeout;
 }
 
 bool InSyncReplicas::is_awaited(const NodeId& node) const {
@@ -61,7 +59,7 @@ void InSyncReplicas::admit_replicas() {
     m.older_mark = std::exchange(m.newer_mark, data_.replication.offset);
   }
   for (const ReplicaProgress& p : data_.replication.replicas) {
-    if (is_awaited(p.node) || nodes_.find(p.node) == nullptr || p.received < m.older_mark) continue;
+    if (is_awaited(p.node) || nodes_->find(p.node) == nullptr || p.received < m.older_mark) continue;
     m.awaited.push_back({.member = {p.node, p.boot}, .since_version = m.rule.version + 1, .progress_at = now()});
   }
 }
@@ -79,8 +77,8 @@ bool InSyncReplicas::gathers_members(const std::vector<bus::Roster::Entry>& memb
   if (!service_.state_ok && service_.down_reason == DownReason::kRejoining) m.serves_since = now();
   if (now() >= m.serves_since + kGatherMembers) return false;
   step_->wake_at(m.serves_since + kGatherMembers);
-  return std::ranges::any_of(shards_.shard_peers(*self_), [&](const Node* n) {
-    return is_reachable(*n) && std::ranges::count(members, n->id, &bus::Roster::Entry::node) == 0;
+  return std::ranges::any_of(nodes_->shard_peers(*self_), [&](const Node* n) {
+    return links_->is_reachable(*n) && std::ranges::count(members, n->id, &bus::Roster::Entry::node) == 0;
   });
 }
 
@@ -93,14 +91,14 @@ bool InSyncReplicas::reaches_majority() {
 // would never arrive. The replica could not be elected then. So the voters must first get through on their own links.
 bool InSyncReplicas::voters_get_through() {
   Tally heard = voters_.tally();
-  for (const Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n == self_ || now() - n->heard_inbound < config_.node_timeout / 2) heard.add(*n);
   }
   if (heard.is_majority()) return true;
   if (now() < members_.query_at) return false;
   members_.query_at = now() + timing_.repeat_period(kMarkPeriod);
-  for (Node* n : nodes_) {
-    if (voters_.is_voter(*n)) messenger_.send_claim_message(*n, bus::ClaimBody::Step::kQuery);
+  for (const Node* n : *nodes_) {
+    if (voters_.is_voter(*n)) links_->send_claim(*n, bus::ClaimBody::Step::kQuery);
   }
   return false;
 }
@@ -108,11 +106,11 @@ bool InSyncReplicas::voters_get_through() {
 // Returns false if no judge can answer.
 bool InSyncReplicas::ask_judges_about_port() {
   bool has_asked = false;
-  for (Node* n : nodes_) {
-    if (n == self_ || !is_reachable(*n) || !n->version.knows_health_notes()) continue;
-    if (n->primary == self_) messenger_.send_note(*n, {.kind = HealthNote::Kind::kPortFails, .about = self_->id});
+  for (const Node* n : *nodes_) {
+    if (n == self_ || !links_->is_reachable(*n) || !n->version.knows_health_notes()) continue;
+    if (n->primary == self_) links_->send_note(*n, {.kind = HealthNote::Kind::kPortFails, .about = self_->id});
     if (!voters_.is_judge(*n)) continue;
-    messenger_.send_note(*n, {.kind = HealthNote::Kind::kProbePorts, .about = self_->id});
+    links_->send_note(*n, {.kind = HealthNote::Kind::kProbePorts, .about = self_->id});
     has_asked = true;
   }
   return has_asked;
@@ -129,8 +127,8 @@ bool InSyncReplicas::has_checked_port() {
 bool InSyncReplicas::drops_running_replica(const bus::Roster& roster,
                                            const std::vector<bus::Roster::Entry>& members) const {
   return std::ranges::any_of(roster.members, [&](const bus::Roster::Entry& member) {
-    const Node* node = nodes_.find(member.node);
-    return node != nullptr && is_reachable(*node) && std::ranges::count(members, member) == 0;
+    const Node* node = nodes_->find(member.node);
+    return node != nullptr && links_->is_reachable(*node) && std::ranges::count(members, member) == 0;
   });
 }
 
@@ -197,13 +195,13 @@ void InSyncReplicas::set_rule(bool active) {
   step_->changed(Urgency::kNow);
   // The replicas acknowledge at once only while their primary wants that.
   if (!switched) return;
-  for (Node* replica : self_->replicas) heartbeats_.send_ping(*replica);
+  for (const Node* replica : self_->replicas) heartbeats_.send_ping(*replica);
 }
 
 void InSyncReplicas::review() {
   MemberState& m = members_;
   const bool serves = self_->is_primary() && data_.loaded && !data_.awaiting.active && !data_.restart.waits;
-  const bool active = serves && config_.acknowledge_replica && !shards_.is_lone();
+  const bool active = serves && config_.acknowledge_replica && !membership_->is_lone();
   if (!active && !m.rule.active && acceptor_.rosters().all().empty()) return;
   if (active != m.rule.active) {
     m = {.rule = m.rule, .serves_since = now(), .reviewed_at = now()};

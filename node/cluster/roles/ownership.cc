@@ -4,9 +4,8 @@
 #include <fmt/core.h>
 
 #include "node/cluster/files/state_files.h"
-#include "node/cluster/messages/messenger.h"
+#include "node/cluster/links/links.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/queries/shards.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/leftovers.h"
@@ -14,9 +13,7 @@
 #include "node/cluster/roles/restart_check.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/roles/shard_moves.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/move_state.h"
-#include "node/cluster/state/node_facts.h"
 #include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
@@ -50,7 +47,7 @@ bool Ownership::free_to_claim(Slot s, ConfigEpoch epoch) const {
 // claims such a slot, clients are still sent to it, as in Redis, but nobody is told that the slot is its: such an
 // UPDATE would take the slot from the one who really has it, and nobody would claim it any more. Only by what was said
 // in the newest epoch: older heartbeats may come late.
-void Ownership::note_unclaimed(Node& owner, ConfigEpoch epoch, const SlotSet& claimed) {
+void Ownership::note_unclaimed(const Node& owner, ConfigEpoch epoch, const SlotSet& claimed) {
   if (epoch != owner.config_epoch) return;
   const SlotOwners::Unclaimed note{.since = now(), .claimed_in = std::exchange(owner.slots_epoch, epoch)};
   slots_.note_claimed(owner, claimed);
@@ -74,16 +71,16 @@ SlotSet Ownership::claimed_by_move(const Node& source, const Node& target) const
 }
 
 // A slot is rebound only to a greater config epoch; an unowned one, and one that its owner has given up, to anybody.
-void Ownership::rebind(Node& claimant, ConfigEpoch epoch, const SlotSet& claimed) {
-  Node* mine = &self_->shard_primary();
-  Node* new_primary = nullptr;
+void Ownership::rebind(const Node& claimant, ConfigEpoch epoch, const SlotSet& claimed) {
+  const Node* mine = &self_->shard_primary();
+  const Node* new_primary = nullptr;
   size_t lost = 0;
   SlotSet lost_slots;
   SlotSet lost_by_shard;
   bool takes_from_others = false;
   std::vector<NodeId> replaced;  // who had no other slots
   claimed.for_each([&](Slot s) {
-    Node* owner = slots_.owner(s);
+    const Node* owner = slots_.owner(s);
     if (owner == &claimant) return;
     if (owner != nullptr && owner->config_epoch >= epoch && !free_to_claim(s, epoch)) return;
     // What is being imported here goes on arriving, from the new owner.
@@ -106,7 +103,7 @@ void Ownership::rebind(Node& claimant, ConfigEpoch epoch, const SlotSet& claimed
       if (!expected) files_->save_now();
     }
     // It may have told its primary's epoch as a replica, and that must lend no weight to a late claim of its own.
-    if (!claimant.owns_slots()) claimant.config_epoch = epoch;
+    if (!claimant.owns_slots()) nodes_->set_config_epoch(claimant, epoch);
     slots_.assign(s, claimant);
     if (epoch < claimant.slots_epoch) slots_.note_unclaimed(s, {now(), epoch});  // a late message
     files_->note_news();
@@ -116,7 +113,7 @@ void Ownership::rebind(Node& claimant, ConfigEpoch epoch, const SlotSet& claimed
   if (takes_from_others && &claimant == self_->primary) outdated_copy_.note_gained_slots(epoch);
   if (new_primary == nullptr) {
     // Our primary became a replica of another: follow that one.
-    Node* primary = self_->primary;
+    const Node* primary = self_->primary;
     if (primary != nullptr && primary->primary != nullptr && primary->primary != self_) {
       roles_.follow(*primary->primary, "our primary became a replica itself");
     }
@@ -124,7 +121,7 @@ void Ownership::rebind(Node& claimant, ConfigEpoch epoch, const SlotSet& claimed
   }
   // Left without slots by a failover (or by the migration of the last slot): serve as a replica of the new owner.
   const bool all_from_us = lost == claimed.size();
-  Node* next = shards_.successor_of(*mine);
+  const Node* next = nodes_->successor_of(*mine);
   if (next == nullptr && (config_.allow_replica_migration || all_from_us)) next = &claimant;
   const bool follows_next = mine->slot_count == 0 && next != nullptr;
   SlotSet moved = claimed_by_move(*mine, claimant);
@@ -150,17 +147,17 @@ void Ownership::rebind(Node& claimant, ConfigEpoch epoch, const SlotSet& claimed
 }
 
 // The sender claims slots that somebody owns with a newer epoch: tell it.
-void Ownership::correct_old_claims(Node& sender, const bus::Header& h) {
-  std::vector<Node*> told;
+void Ownership::correct_old_claims(const Node& sender, const bus::Header& h) {
+  std::vector<const Node*> told;
   h.slots->for_each([&](Slot s) {
-    Node* owner = slots_.owner(s);
+    const Node* owner = slots_.owner(s);
     if (owner == nullptr || owner == &sender || owner->config_epoch <= h.config_epoch) return;
     if (slots_.is_unclaimed(s)) return;
     if (std::find(told.begin(), told.end(), owner) != told.end()) return;
     told.push_back(owner);
     step_->log(LogLevel::kVerbose, fmt::format("Node {} has an outdated claim: telling it that {} is the owner",
                                                sender.id.view(), owner->id.view()));
-    messenger_.send_update(sender, *owner);
+    ownership_.send_update(sender, *owner);
   });
 }
 
@@ -170,44 +167,44 @@ bool Ownership::has_exactly(const Node& n, const SlotSet& slots) const {
 }
 
 bool Ownership::has_silent_primary() const {
-  return std::ranges::any_of(nodes_, [&](const Node* n) {
+  return std::ranges::any_of(*nodes_, [&](const Node* n) {
     return n != self_ && n->is_primary() && !n->in_handshake() &&
-           (!n->link_open || n->has(bus::kFlagPfail | bus::kFlagFail) || now() - n->heard > config_.node_timeout);
+           (!links_->is_open(*n) || n->has(bus::kFlagPfail | bus::kFlagFail) ||
+            now() - n->heard > config_.node_timeout);
   });
 }
 
-void Ownership::on_role_claim(Node& sender, const bus::Header& h) {
+void Ownership::on_role_claim(const Node& sender, const bus::Header& h) {
   if (!h.primary) {
     if (!sender.is_primary()) {
-      nodes_.make_primary(sender);
+      nodes_->make_primary(sender);
       files_->note_news();
     }
     return;
   }
   if (sender.is_primary()) {
     slots_.unassign_all(sender);
-    sender.clear(bus::kFlagPrimary | bus::kFlagMigrateTo);
-    sender.set(bus::kFlagReplica);
+    nodes_->make_replica(sender);
     sender.root = {};
-    for (Node* r : std::vector<Node*>(sender.replicas)) {
+    for (const Node* r : std::vector<const Node*>(sender.replicas)) {
       // Its replicas follow when they hear of it; until then we do not know whom they follow. Ours is kept: the rule
       // about a primary that became a replica needs it.
       if (r == self_) continue;
-      nodes_.set_primary_of(*r, nullptr);
-      if (r->shard_id.is_null()) r->shard_id = sender.shard_id;  // it was not heard since our start
-      if (r->shard_id == own_.shard_id) files_->save_state_file();
+      nodes_->set_primary_of(*r, nullptr);
+      if (r->shard_id.is_null()) nodes_->set_shard_id(*r, sender.shard_id);  // it was not heard since our start
+      if (r->shard_id == self_->shard_id) files_->save_state_file();
     }
     files_->note_news();
   }
-  Node* primary = nodes_.find(*h.primary);
+  const Node* primary = nodes_->find(*h.primary);
   if (primary != nullptr && primary != &sender && sender.primary != primary) {
-    nodes_.set_primary_of(sender, primary);
+    nodes_->set_primary_of(sender, primary);
     files_->note_news();
   }
 }
 
-void Ownership::on_slot_claims(Node& sender, const bus::Header& h) {
-  Node* shard = sender.is_primary() ? &sender : sender.primary;
+void Ownership::on_slot_claims(const Node& sender, const bus::Header& h) {
+  const Node* shard = sender.is_primary() ? &sender : sender.primary;
   if (shard == nullptr) return;
   const auto known = slots_.of(*shard);
   const bool same = same_slots(known, h.slots);
@@ -227,7 +224,7 @@ void Ownership::on_slot_claims(Node& sender, const bus::Header& h) {
     }
     correct_old_claims(sender, h);
   } else if (shard != &sender && shard->config_epoch > h.config_epoch) {
-    messenger_.send_claim_message(sender, bus::ClaimBody::Step::kNews);  // it has missed its primary's first slots
+    links_->send_claim(sender, bus::ClaimBody::Step::kNews);  // it has missed its primary's first slots
   }
   if (sender.is_primary() && (!same || !slots_.unclaimed().empty())) {
     note_unclaimed(sender, h.config_epoch, h.slots != nullptr ? *h.slots : SlotSet());
@@ -235,22 +232,22 @@ void Ownership::on_slot_claims(Node& sender, const bus::Header& h) {
     sender.slots_epoch = std::max(sender.slots_epoch, h.config_epoch);
   }
   // A replica of a node that turned into a replica without any claim of slots.
-  Node* primary = self_->primary;
+  const Node* primary = self_->primary;
   if (primary == &sender && sender.primary != nullptr && sender.primary != self_) {
     roles_.follow(*sender.primary, "our primary became a replica itself");
   }
 }
 
 void Ownership::on_update(const bus::UpdateBody& body) {
-  Node* n = nodes_.find(body.node);
+  const Node* n = nodes_->find(body.node);
   if (n == nullptr || n->config_epoch >= body.config_epoch) return;
   if (n == self_) {
     if (n->is_replica()) return restart_checks_.resume_forgotten_role(body);
     // The source of a move may follow its target before the voters have told the target.
     return own_.arrival.from.is_null() ? restart_checks_.resume_forgotten_slots(body) : arrivals_.on_own_slots(body);
   }
-  if (n->is_replica()) nodes_.make_primary(*n);
-  n->config_epoch = body.config_epoch;
+  if (n->is_replica()) nodes_->make_primary(*n);
+  nodes_->set_config_epoch(*n, body.config_epoch);
   files_->note_news();
   if (body.slots != nullptr) rebind(*n, body.config_epoch, *body.slots);
   note_unclaimed(*n, body.config_epoch, body.slots != nullptr ? *body.slots : SlotSet());
@@ -296,6 +293,10 @@ void Ownership::release_unclaimed() {
                          released.str()));
   released.for_each([&](Slot s) { slots_.unassign(s); });
   files_->save_now();
+}
+
+void Ownership::send_update(const Node& to, const Node& owner) {
+  links_->send(to, bus::MessageType::kUpdate, bus::UpdateBody{owner.config_epoch, owner.id, slots_.claimed_by(owner)});
 }
 
 void Ownership::learn_owners(const bus::Ledger& ledger) {

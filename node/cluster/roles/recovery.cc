@@ -11,6 +11,7 @@
 #include <tuple>
 
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/links/links.h"
 #include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/copy.h"
@@ -23,7 +24,6 @@
 #include "node/cluster/roles/roster.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
 #include "node/cluster/state/service_state.h"
 #include "node/timelines/comparison.h"
@@ -51,7 +51,7 @@ constexpr int kBoundedWait = 10;
 bool Recovery::is_our_shards(const NodeId& source) const {
   if (source.is_null()) return false;
   if (source == self_->id) return true;
-  const Node* node = nodes_.find(source);
+  const Node* node = nodes_->find(source);
   // A replica that has lost its own file tells a made-up shard until it hears its primary.
   return node == nullptr || node->primary == self_ || node->shard_id.is_null() || node->shard_id == self_->shard_id;
 }
@@ -109,7 +109,7 @@ bool Recovery::holds_more(const Node& r) const {
 // died is not in our nodes.conf yet.
 Recovery::Holders Recovery::look_for_holders() {
   Holders h;
-  for (Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     const bool redis = n->answered_here && !n->is_guccho();
     if (n == self_ || n->in_handshake() || (redis && n->primary != self_)) continue;
     if (!n->generation_heard) {
@@ -119,7 +119,7 @@ Recovery::Holders Recovery::look_for_holders() {
       // Whoever owns no slots may have begun to follow us since our nodes.conf was written.
       h.must_wait |= !redis && (n->primary == self_ || !n->owns_slots());
     } else if (n->primary == self_ && holds_our_data(*n) && holds_more(*n)) {
-      const bool askable = n->link_open && !n->failed();
+      const bool askable = links_->is_open(*n) && !n->failed();
       if (askable && better(*n, h.best)) h.best = n;
       h.unreachable |= !askable;
       h.must_wait |= !askable;
@@ -155,14 +155,14 @@ void Recovery::serve_what_we_have(const std::string& why, bool loss_accepted) {
   step_->changed(Urgency::kNow);
 }
 
-void Recovery::name_candidate(Node& candidate) {
+void Recovery::name_candidate(const Node& candidate) {
   data_.awaiting.candidate = candidate.id;
   data_.awaiting.asked_at = now();
   step_->notice(
       fmt::format("This primary was restarted without its data: asking replica {} (generation {}, offset {}) to "
                   "take over.",
                   candidate.id.view(), candidate.generation.held_generation.value, candidate.offset.value));
-  for (Node* r : self_->replicas) heartbeats_.send_ping(*r);
+  for (const Node* r : self_->replicas) heartbeats_.send_ping(*r);
 }
 
 // Where a roster binds, only a member has each acknowledged write. So the members are waited for without a limit.
@@ -177,14 +177,14 @@ bool Recovery::turn_to_members() {
     if (has_forgotten) acceptor_.void_rosters_of(self_->id, ConfigEpoch());
     return has_forgotten;
   }
-  Node* best = nullptr;
+  const Node* best = nullptr;
   bool pending = false;
   for (const bus::Roster::Entry& member : acceptor_.rosters().members_of(self_->id)) {
-    Node* n = nodes_.find(member.node);
+    const Node* n = nodes_->find(member.node);
     if (n == nullptr || (n->generation_heard && n->generation.boot != member.boot)) continue;
     pending = true;
     const bool is_ready = n->generation_heard && !n->told.is_loading && n->primary == self_;
-    if (is_ready && n->link_open && !n->failed() && better(*n, best)) best = n;
+    if (is_ready && links_->is_open(*n) && !n->failed() && better(*n, best)) best = n;
   }
   a.no_member_left = !pending && (rosters_.is_confirmed() || !self_->owns_slots());
   if (best != nullptr && (a.candidate.is_null() || now() - a.asked_at >= kAskCandidateAgain)) name_candidate(*best);
@@ -211,7 +211,7 @@ void Recovery::load_as_primary(const DatasetLoaded& e) {
     return;
   }
   own_.base = own_.generation;
-  if (nodes_.size() == 1) {
+  if (nodes_->size() == 1) {
     outdated_copy_.end();
     record_loss_by_restart(older_copy);
     own_.held = {.source = self_->id, .generation = own_.generation};
@@ -303,7 +303,7 @@ void Recovery::tick() {
   }
 }
 
-void Recovery::on_generation(Node& sender) {
+void Recovery::on_generation(const Node& sender) {
   // A successor without slots takes none away, so no other rule would end the wait.
   if (data_.awaiting.active && sender.is_primary() && !self_->owns_slots()) {
     const bool was_elected = sender.shard_id == self_->shard_id && sender.config_epoch > self_->config_epoch;
@@ -349,7 +349,7 @@ Answer Recovery::accept_loss() {
 }
 
 void Recovery::begin_restart_check() {
-  if (!self_->owns_slots() || nodes_.size() == 1 || !data_.history.is_known()) return;
+  if (!self_->owns_slots() || nodes_->size() == 1 || !data_.history.is_known()) return;
   data_.restart = {.files = data_.history, .since = now(), .waits = true};
 }
 

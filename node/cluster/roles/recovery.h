@@ -16,18 +16,18 @@ class Recovery : Context {
   // The files of this primary looked complete, but its shard has had writes that they lack.
   void await_better_copy(const TimelineHistory& files);
   void tick();
-  void on_generation(Node& sender);
+  void on_generation(const Node& sender);
   Answer accept_loss();
 
  private:
   struct Holders {
-    Node* best = nullptr;      // the replica with the most of our data
-    bool unheard = false;      // somebody who may hold it has not said so yet
-    bool unreachable = false;  // a replica holds it but cannot be asked now
-    bool expected = false;     // a known replica has not spoken yet, and is not suspected
-    bool must_wait = false;    // one of those is known as our Guccho replica: its silence decides nothing
-    bool own_unheard = false;  // one of the unheard nodes belongs to this shard
-    bool foreign = false;      // a replica has data of another root
+    const Node* best = nullptr;  // the replica with the most of our data
+    bool unheard = false;        // somebody who may hold it has not said so yet
+    bool unreachable = false;    // a replica holds it but cannot be asked now
+    bool expected = false;       // a known replica has not spoken yet, and is not suspected
+    bool must_wait = false;      // one of those is known as our Guccho replica: its silence decides nothing
+    bool own_unheard = false;    // one of the unheard nodes belongs to this shard
+    bool foreign = false;        // a replica has data of another root
   };
 
   bool is_our_shards(const NodeId& source) const;
@@ -38,7 +38,7 @@ class Recovery : Context {
   Holders look_for_holders();
   void record_loss_by_restart(bool older_copy);
   void serve_what_we_have(const std::string& why, bool loss_accepted);
-  void name_candidate(Node& candidate);
+  void name_candidate(const Node& candidate);
   bool turn_to_members();
   void begin_restart_check();
 };

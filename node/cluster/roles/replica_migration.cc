@@ -6,7 +6,6 @@
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/roles/roots.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
@@ -28,7 +27,7 @@ bool is_orphan(const Node& n) {
 }  // namespace
 
 void ReplicaMigration::track_orphans() {
-  for (Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (!is_orphan(*n)) {
       n->orphaned_since.reset();
     } else if (!n->orphaned_since) {
@@ -38,13 +37,13 @@ void ReplicaMigration::track_orphans() {
 }
 
 void ReplicaMigration::migrate_to_orphan() {
-  Node* mine = self_->primary;
+  const Node* mine = self_->primary;
   if (!config_.allow_replica_migration || !service_.state_ok || mine == nullptr || manual_.until || mine->failed())
     return;
   if (working_replicas(*mine) <= static_cast<size_t>(config_.migration_barrier)) return;
-  Node* target = nullptr;
+  const Node* target = nullptr;
   size_t most = 0;
-  for (Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (!n->is_primary()) continue;
     most = std::max(most, working_replicas(*n));
     if (target == nullptr && n->orphaned_since && now() - *n->orphaned_since > kMigrationDelay) target = n;
@@ -52,7 +51,7 @@ void ReplicaMigration::migrate_to_orphan() {
   // Only from the primaries with the most replicas, and of those replicas only the one with the smallest name moves.
   if (target == nullptr || most < 2) return;
   const Node* mover = nullptr;
-  for (const Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (!n->is_primary() || working_replicas(*n) != most) continue;
     for (const Node* r : n->replicas) {
       if (!r->has(bus::kFlagFail | bus::kFlagPfail) && (mover == nullptr || r->id < mover->id)) mover = r;
@@ -65,7 +64,7 @@ void ReplicaMigration::migrate_to_orphan() {
 }
 
 void ReplicaMigration::look_for_orphans() {
-  if (!self_->is_replica() || (looked_at_ && now() - *looked_at_ < nodes_.pace())) return;
+  if (!self_->is_replica() || (looked_at_ && now() - *looked_at_ < nodes_->pace())) return;
   looked_at_ = now();
   track_orphans();
   if (files_->can_save()) migrate_to_orphan();

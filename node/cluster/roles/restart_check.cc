@@ -14,7 +14,6 @@
 #include "node/cluster/roles/recovery.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/node_facts.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
@@ -90,8 +89,8 @@ void RestartChecks::resume_forgotten_role(const bus::UpdateBody& told) {
              fmt::format("FilesOutdated: this node became a primary in epoch {}, and its files are older.",
                          told.config_epoch.value));
   if (self_->primary != nullptr) self_->root = self_->primary->root;
-  nodes_.make_primary(*self_);
-  self_->config_epoch = told.config_epoch;
+  nodes_->make_primary(*self_);
+  nodes_->set_config_epoch(*self_, told.config_epoch);
   acceptor_.observe_epoch(CurrentEpoch(told.config_epoch.value));
   told.slots->for_each([&](Slot s) { slots_.assign(s, *self_); });
   election_.cancel();
@@ -121,7 +120,7 @@ void RestartChecks::resume_forgotten_slots(const bus::UpdateBody& told) {
   SlotSet::where([&](Slot s) { return slots_.owner(s) == self_ && !told.slots->contains(s); }).for_each([&](Slot s) {
     slots_.unassign(s);
   });
-  self_->config_epoch = told.config_epoch;
+  nodes_->set_config_epoch(*self_, told.config_epoch);
   acceptor_.observe_epoch(CurrentEpoch(told.config_epoch.value));
   files_->must_save();
   outdated_copy_.note(told.config_epoch);

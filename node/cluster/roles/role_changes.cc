@@ -17,7 +17,6 @@
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
@@ -39,7 +38,7 @@ void RoleChanges::on_event(const DataDropped&) {
 // A node that joins a shard takes the shard's ID. Its former data would then count as the shard's, though it is none.
 void RoleChanges::forget_empty_copy(const Node& primary) {
   if (own_.held.source == primary.id) return;
-  if (!primary.shard_id.is_null() && primary.shard_id == own_.shard_id) return;
+  if (!primary.shard_id.is_null() && primary.shard_id == self_->shard_id) return;
   SlotSet kept = data_.non_empty;
   kept -= moves_.remains;
   if (!kept.empty() && !copies_.leaves_emptied_shard(primary)) return;
@@ -49,11 +48,11 @@ void RoleChanges::forget_empty_copy(const Node& primary) {
 }
 
 void RoleChanges::take_over(const std::string& reason) {
-  Node* old = self_->primary;
+  const Node* old = self_->primary;
   step_->notice(reason);
   if (old != nullptr && old->owns_slots()) lost_writes_.record_loss_by_promotion(*old);
   if (roster_checks_.own_standing() != bus::Standing()) acceptor_.void_rosters_of(self_->id, self_->config_epoch);
-  nodes_.make_primary(*self_);
+  nodes_->make_primary(*self_);
   own_.released_root = TimelineName();
   outdated_copy_.end();
   if (old != nullptr) {
@@ -74,11 +73,11 @@ void RoleChanges::take_over(const std::string& reason) {
 
 bool RoleChanges::bump_epoch_without_consensus() {
   uint64_t greatest = acceptor_.current_epoch().value;
-  for (const Node* n : nodes_) greatest = std::max(greatest, n->config_epoch.value);
+  for (const Node* n : *nodes_) greatest = std::max(greatest, n->config_epoch.value);
   const uint64_t mine = self_->config_epoch.value;
   if (mine != 0 && mine == greatest) return false;
   acceptor_.observe_epoch(CurrentEpoch(greatest + 1));
-  self_->config_epoch = ConfigEpoch(acceptor_.current_epoch().value);
+  nodes_->set_config_epoch(*self_, ConfigEpoch(acceptor_.current_epoch().value));
   files_->must_save();
   step_->notice(fmt::format("New configEpoch set to {}", self_->config_epoch.value));
   return true;
@@ -90,7 +89,7 @@ void RoleChanges::note_lost_slots() {
   step_->changed(Urgency::kNow);
 }
 
-void RoleChanges::follow(Node& primary, const std::string& reason) {
+void RoleChanges::follow(const Node& primary, const std::string& reason) {
   if (self_ == &primary) return;
   service_.started_as_primary = false;
   roots_.release_moved_copy(primary);
@@ -102,8 +101,7 @@ void RoleChanges::follow(Node& primary, const std::string& reason) {
   if (self_->is_primary()) {
     note_lost_slots();
     slots_.unassign_all(*self_);
-    self_->clear(bus::kFlagPrimary | bus::kFlagMigrateTo);
-    self_->set(bus::kFlagReplica);
+    nodes_->make_replica(*self_);
     moves_.migrating.clear();
     moves_.importing.clear();
     moves_.leaving = moves_.receiving = {};
@@ -124,10 +122,9 @@ void RoleChanges::follow(Node& primary, const std::string& reason) {
     data_.replication.link_up = false;
     data_.replication.down_since = now();
   }
-  nodes_.set_primary_of(*self_, &primary);
+  nodes_->set_primary_of(*self_, &primary);
   if (!primary.shard_id.is_null()) {
-    self_->shard_id = primary.shard_id;
-    own_.shard_id = primary.shard_id;
+    nodes_->set_shard_id(*self_, primary.shard_id);
   }
   files_->save_state_file();
   election_.cancel();

@@ -16,7 +16,7 @@ class RoleChanges : Context {
   // Raises our config epoch without asking. False when it was the greatest already.
   bool bump_epoch_without_consensus();
   void note_lost_slots();
-  void follow(Node& primary, const std::string& reason);
+  void follow(const Node& primary, const std::string& reason);
 
  private:
   // Before this node follows `primary`.

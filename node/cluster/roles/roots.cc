@@ -5,14 +5,13 @@
 #include "node/cluster/roles/roots.h"
 
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/links/links.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/move_checks.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/move_state.h"
-#include "node/cluster/state/node_facts.h"
 
 namespace guccho::cluster {
 
@@ -20,7 +19,7 @@ bool Roots::must_store_root(const Node& primary) {
   return &primary == &self_->shard_primary() || (primary.owns_slots() && voters_.is_voter(*self_));
 }
 
-void Roots::set_root(Node& primary, const bus::ShardRoot& root) {
+void Roots::set_root(const Node& primary, const bus::ShardRoot& root) {
   if (primary.root == root) return;
   primary.root = root;
   if (&primary == &self_->shard_primary()) {
@@ -31,13 +30,13 @@ void Roots::set_root(Node& primary, const bus::ShardRoot& root) {
   }
 }
 
-void Roots::rename_root(Node& primary, TimelineName name) {
+void Roots::rename_root(const Node& primary, TimelineName name) {
   if (name != primary.root.name) set_root(primary, {name, primary.root.version + 1});
 }
 
 // A serving primary keeps its root, and outbids a peer that remembers an older one.
 void Roots::learn_root_of_own_shard(const Node& sender, const bus::ShardRoot& told) {
-  Node& primary = self_->shard_primary();
+  const Node& primary = self_->shard_primary();
   const bool wins_tie = &sender == &primary || copies_.has_settled_data();
   if (told.version < primary.root.version || (told.version == primary.root.version && !wins_tie)) return;
   if (!copies_.has_settled_data() || told.name == primary.root.name) return set_root(primary, told);
@@ -52,16 +51,15 @@ bool Roots::has_moved_its_slots_to(const Node& former, const Node& target) const
   if (&former != self_) {
     const auto goes_to_target = [&](const auto& move) { return move.second == target.id; };
     if (std::ranges::any_of(moves_.of_primary.migrating, goes_to_target)) return true;
-    return has_announced_move(former, target) && (is_reachable(former) || (kept -= moves_.of_primary.useless).empty());
+    return has_announced_move(former, target) &&
+           (links_->is_reachable(former) || (kept -= moves_.of_primary.useless).empty());
   }
   if (!data_.loaded) return move_checks_.target_of_move() == target.id;
   if (moves_.leaving.peer == target.id && !move_checks_.can_confirm(*self_, target)) kept -= moves_.leaving.slots;
   return (kept -= own_.leftovers).empty();
 }
 
-void Roots::on_history_info(Node& sender, const bus::HistoryInfo& info) {
-  sender.told = info;
-  sender.told_at = now();
+void Roots::on_history_info(const Node& sender, const bus::HistoryInfo& info) {
   if (info.root.name != TimelineName() && sender.is_primary()) set_root(sender, info.root);
   if (info.receivers_root.name != TimelineName() && info.receivers_primary == short_name(self_->shard_primary().id)) {
     learn_root_of_own_shard(sender, info.receivers_root);
@@ -75,7 +73,7 @@ void Roots::review() {
   if (self_->root.name == TimelineName()) rename_root(*self_, data_.history.timelines.back().name);
 }
 
-void Roots::note_root_of_sync(Node& primary) {
+void Roots::note_root_of_sync(const Node& primary) {
   if (data_.history.root != TimelineName()) rename_root(primary, data_.history.root);
   if (std::exchange(own_.released_root, TimelineName()) == TimelineName()) return;
   files_->save_state_file();
@@ -84,7 +82,7 @@ void Roots::note_root_of_sync(Node& primary) {
 
 void Roots::release_redundant_copy() {
   const Node* primary = self_->primary;
-  if (primary == nullptr || !primary->is_primary() || !is_reachable(*primary)) return;
+  if (primary == nullptr || !primary->is_primary() || !links_->is_reachable(*primary)) return;
   if (primary->told.root.name == data_.history.root) own_.released_root = data_.history.root;
 }
 
@@ -97,7 +95,7 @@ void Roots::release_moved_copy(const Node& target) {
 
 std::vector<std::pair<NodeId, bus::ShardRoot>> Roots::roots_to_store() {
   std::vector<std::pair<NodeId, bus::ShardRoot>> roots;
-  for (const Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n->root.name != TimelineName() && must_store_root(*n)) roots.emplace_back(n->id, n->root);
   }
   return roots;

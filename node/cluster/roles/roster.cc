@@ -7,11 +7,10 @@
 #include "node/cluster/roles/roster.h"
 
 #include "node/cluster/files/state_files.h"
-#include "node/cluster/messages/messenger.h"
+#include "node/cluster/links/links.h"
 #include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/membership.h"
 
 namespace guccho::cluster {
 namespace {
@@ -39,8 +38,8 @@ void Rosters::ask_for_missed_rosters() {
   const Node* primary = self_->primary;
   if (primary == nullptr || !primary->failed() || roster_checks_.is_member()) return;
   if (!config_.acknowledge_replica && acceptor_.rosters().of(primary->id) == nullptr) return;
-  for (Node* n : nodes_) {
-    if (voters_.is_voter(*n)) messenger_.send_claim_message(*n, bus::ClaimBody::Step::kQuery);
+  for (const Node* n : *nodes_) {
+    if (voters_.is_voter(*n)) links_->send_claim(*n, bus::ClaimBody::Step::kQuery);
   }
 }
 
@@ -54,7 +53,7 @@ void Rosters::propose_roster(bool binds, std::vector<bus::Roster::Entry> members
   acceptor_.store_roster(roster);
 }
 
-void Rosters::on_roster_request(Node& sender) {
+void Rosters::on_roster_request(const Node& sender) {
   const bus::Roster* roster = acceptor_.rosters().of(sender.id);
   if (roster == nullptr) return;
   // After a restart, this node must still know that the sender owns the slots.
@@ -62,17 +61,17 @@ void Rosters::on_roster_request(Node& sender) {
   using Step = bus::ClaimBody::Step;
   const bool confirms = may_confirm(sender, *roster);
   if (!confirms && files_->can_save()) step_->mark(Mark::kRosterBlocked);
-  messenger_.send_claim_message(sender, confirms ? Step::kRosterStored : Step::kNews);
+  links_->send_claim(sender, confirms ? Step::kRosterStored : Step::kNews);
 }
 
-void Rosters::compare_rosters(Node& sender, const bus::GenerationInfo& told) {
+void Rosters::compare_rosters(const Node& sender, const bus::GenerationInfo& told) {
   // It may have lost its files.
   if (told.boot != sender.generation.boot) answers_.forget_acceptance(sender.id);
   if (&sender == self_->primary && told.keeps_roster != sender.generation.keeps_roster) step_->changed(Urgency::kNow);
   // The sender may not know of that roster, and has to end it.
   if (sender.is_primary() && !told.keeps_roster && !told.awaiting_takeover &&
       acceptor_.rosters().binding(sender.id) != nullptr) {
-    messenger_.send_claim_message(sender, bus::ClaimBody::Step::kNews);
+    links_->send_claim(sender, bus::ClaimBody::Step::kNews);
   }
 }
 
@@ -90,10 +89,10 @@ void Rosters::pursue_roster() {
   if (!confirmed_ && self_->owns_slots()) step_->wake_at(std::max(round.ask_at(), now() + Millis(10)));
   if (now() < round.ask_at()) return;
   round.ask_again_at(now() + timing_.repeat_period(kAskForRosterAgain));
-  for (Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n == self_ || !n->version.knows_claims() || (!voters_.is_voter(*n) && n->primary != self_)) continue;
     // A voter that has answered may have news that make its answer count.
-    if (!confirmed_ || !round.has_accepted(n->id)) messenger_.send_claim_message(*n, bus::ClaimBody::Step::kAskRoster);
+    if (!confirmed_ || !round.has_accepted(n->id)) links_->send_claim(*n, bus::ClaimBody::Step::kAskRoster);
   }
 }
 

@@ -14,9 +14,9 @@ class Rosters : Context {
 
   void ask_for_missed_rosters();
   void propose_roster(bool binds, std::vector<bus::Roster::Entry> members);
-  void on_roster_request(Node& sender);
+  void on_roster_request(const Node& sender);
   // Before a heartbeat's generation is taken in.
-  void compare_rosters(Node& sender, const bus::GenerationInfo& told);
+  void compare_rosters(const Node& sender, const bus::GenerationInfo& told);
   void on_roster_stored(const Node& sender, const bus::Message& m);
   // Asks the nodes that lack this primary's roster, and counts the answers.
   void pursue_roster();

@@ -10,11 +10,10 @@
 #include <fmt/core.h>
 
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/links/links.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/messages/messenger.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/roles/leftovers.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/slot_owners.h"
 
@@ -72,10 +71,10 @@ void MoveNews::tell_moves() {
   moves_.told_at = now();
   moves_.told_any = !text.empty();
   for (const Node* replica : self_->replicas) {
-    if (!replica->is_guccho() || !replica->link_open) continue;
-    messenger_.send_message(replica->link,
-                            {.header = messenger_.make_header(bus::MessageType::kModule, replica),
-                             .body = bus::ModuleBody{.module_id = kModule, .type = kMoves, .payload = text}});
+    if (!replica->is_guccho() || !links_->is_open(*replica)) continue;
+    links_->send(links_->link_of(*replica),
+                 {.header = links_->make_header(bus::MessageType::kModule, replica),
+                  .body = bus::ModuleBody{.module_id = kModule, .type = kMoves, .payload = text}});
   }
 }
 
@@ -96,7 +95,7 @@ void MoveNews::on_module(const Node& sender, const bus::ModuleBody& body) {
 void MoveNews::inherit_moves() {
   const ShardMoves moves = std::exchange(moves_.of_primary, {});
   for (const auto& [slot, peer] : moves.migrating) {
-    if (slots_.owner(Slot(slot)) == self_ && nodes_.find(peer) != nullptr) moves_.migrating[slot] = peer;
+    if (slots_.owner(Slot(slot)) == self_ && nodes_->find(peer) != nullptr) moves_.migrating[slot] = peer;
   }
   SlotSet useless = moves.useless;
   for (const auto& [name, slots] : moves.imports) {
@@ -106,7 +105,7 @@ void MoveNews::inherit_moves() {
     });
   }
   for (const auto& [slot, peer] : moves.importing) {
-    if (slots_.owner(Slot(slot)) != self_ && nodes_.find(peer) != nullptr) moves_.importing[slot] = peer;
+    if (slots_.owner(Slot(slot)) != self_ && nodes_->find(peer) != nullptr) moves_.importing[slot] = peer;
     useless.erase(Slot(slot));
   }
   // Slots that look empty are dropped too: their keys may have come since the last report.
@@ -151,14 +150,15 @@ void MoveNews::note_claim(const bus::Claim& claim) {
 }
 
 bool MoveNews::all_know() const {
-  return std::ranges::none_of(
-      self_->replicas, [](const Node* r) { return r->link_open && !r->has(kUnreachable) && !r->knows_our_slots; });
+  return std::ranges::none_of(self_->replicas, [&](const Node* r) {
+    return links_->is_open(*r) && !r->has(kUnreachable) && !r->knows_our_slots;
+  });
 }
 
 // A replica that took over without that knowledge would leave new slots without an owner, or take back what was given
 // away. Its answer to a PING says what it knows.
 void MoveNews::answer_when_known(RequestId request, std::string text) {
-  for (Node* r : self_->replicas) {
+  for (const Node* r : self_->replicas) {
     r->knows_our_slots = false;
     heartbeats_.send_ping(*r);
   }

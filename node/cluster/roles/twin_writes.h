@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/cluster/context.h"
-#include "node/cluster/messages/health_note.h"
+#include "node/cluster/links/health_note.h"
 
 namespace guccho::cluster {
 
@@ -11,7 +11,7 @@ class TwinWrites : Context {
   using Context::Context;
 
   // After each heartbeat with a timeline history.
-  void compare_with_former_process(Node& sender);
+  void compare_with_former_process(const Node& sender);
   void on_twin_wrote(const HealthNote& note);
 };
 

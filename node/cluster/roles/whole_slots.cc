@@ -14,7 +14,6 @@
 #include "node/cluster/roles/leftovers.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/roles/shard_moves.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
@@ -38,9 +37,9 @@ std::optional<Slot> first_of(const SlotSet& slots, const std::map<uint16_t, Node
 
 }  // namespace
 
-OrRefusal<Node*> WholeSlotMoves::other_primary(const NodeId& id) {
+OrRefusal<const Node*> WholeSlotMoves::other_primary(const NodeId& id) {
   if (self_->is_replica()) return refuse(Kind::kWrongRole, "ERR This node is a replica: ask its primary");
-  Node* n = nodes_.find(id);
+  const Node* n = nodes_->find(id);
   if (n == nullptr || n->in_handshake())
     return refuse(Kind::kUnknownNode, fmt::format("ERR Unknown node {}", id.view()));
   if (n == self_) return refuse(Kind::kNamesSelf, "ERR Slots do not move from a node to itself");
@@ -68,12 +67,12 @@ Answer WholeSlotMoves::shown() {
 void WholeSlotMoves::take_newest_epoch(uint64_t lead) {
   uint64_t others =
       acceptor_.current_epoch().value - (acceptor_.current_epoch().value == self_->config_epoch.value ? 1 : 0);
-  for (const Node* n : nodes_) {
+  for (const Node* n : *nodes_) {
     if (n != self_) others = std::max(others, n->config_epoch.value);
   }
   if (lead == 0 && self_->config_epoch.value > others) return;
   acceptor_.observe_epoch(CurrentEpoch(std::max(acceptor_.current_epoch().value, others) + 1 + lead));
-  self_->config_epoch = ConfigEpoch(acceptor_.current_epoch().value);
+  nodes_->set_config_epoch(*self_, ConfigEpoch(acceptor_.current_epoch().value));
   step_->notice(fmt::format("New configEpoch set to {}", self_->config_epoch.value));
 }
 
@@ -106,11 +105,11 @@ Answer WholeSlotMoves::handle(const request::LeaveSlots& r) {
   moves_.leaving = {.slots = r.slots, .peer = r.to};
   (void)shown();
   // The replicas must hear of the move before they hear that the slots are gone, or they would set the keys aside.
-  for (Node* replica : self_->replicas) heartbeats_.send_ping(*replica);
+  for (const Node* replica : self_->replicas) heartbeats_.send_ping(*replica);
   return std::string(confirmed ? kConfirmedSwitch : "OK");
 }
 
-OrRefusal<Node*> WholeSlotMoves::check_import(const SlotSet& slots, const NodeId& from) {
+OrRefusal<const Node*> WholeSlotMoves::check_import(const SlotSet& slots, const NodeId& from) {
   const auto source = other_primary(from);
   if (!source) return source;
   if (!copies_.has_settled_data()) return refuse(Kind::kUndecided, kCopyInDoubt);

@@ -13,14 +13,14 @@ class WholeSlotMoves : Context {
 
   Answer handle(const request::LeaveSlots& r);
   // The source of these slots, if they may be copied here.
-  OrRefusal<Node*> check_import(const SlotSet& slots, const NodeId& from);
+  OrRefusal<const Node*> check_import(const SlotSet& slots, const NodeId& from);
   Answer handle(const request::ReceiveSlots& r);
   Answer handle(const request::ClaimReceived& r);
   Answer handle(const request::GiveSlots& r);
   Answer handle(const request::KeepSlots& r);
 
  private:
-  OrRefusal<Node*> other_primary(const NodeId& id);
+  OrRefusal<const Node*> other_primary(const NodeId& id);
   std::optional<Slot> first_not_of(const SlotSet& slots, const Node* node) const;
   Answer shown();
   void take_newest_epoch(uint64_t lead);

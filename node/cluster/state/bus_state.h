@@ -8,8 +8,6 @@
 
 namespace guccho::cluster {
 
-inline constexpr Millis kShortestReconnectPause{100};  // Redis tries ten times a second
-
 struct BusState {
   bool is_flat = false;   // the cluster is large, and all its members know digests
   bool is_quiet = false;  // this node has no work for which it must hear all others

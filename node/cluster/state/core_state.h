@@ -2,14 +2,14 @@
 #pragma once
 
 #include "node/cluster/common/current_step.h"
+#include "node/cluster/common/node.h"
+#include "node/cluster/common/node_table.h"
 #include "node/cluster/config.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/state/bus_state.h"
 #include "node/cluster/state/failure_detector.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/membership.h"
 #include "node/cluster/state/move_state.h"
-#include "node/cluster/state/node.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/state/voter_register.h"
@@ -23,9 +23,9 @@ struct CoreState {
 
   Config config;
   CurrentStep step;
-  Membership nodes{step.now, step.changes};
-  Node* self = nullptr;
-  SlotOwners slots{step.now, step.changes};
+  NodeTable nodes;
+  const Node* self = &nodes.self();
+  SlotOwners slots{step.now, step.changes, nodes};
   FailureDetector failures{step.now, nodes};
   OwnRecords own;
   VoterRegister electorate;

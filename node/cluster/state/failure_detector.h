@@ -3,40 +3,40 @@
 
 #include <vector>
 
-#include "node/cluster/state/membership.h"
-#include "node/cluster/state/node.h"
+#include "node/cluster/common/node.h"
+#include "node/cluster/common/node_table.h"
 
 namespace guccho::cluster {
 
 class FailureDetector {
  public:
   // `now` is the time of the current step.
-  FailureDetector(const Instant& now, const Membership& nodes) : now_(now), nodes_(nodes) {}
+  FailureDetector(const Instant& now, NodeTable& nodes) : now_(now), nodes_(nodes) {}
 
   // The number of nodes in PFAIL.
   size_t suspects() const { return suspects_; }
-  void set_suspected(Node& node, bool suspected);
+  void set_suspected(const Node& node, bool suspected);
   // The node counts as unreachable here, but neither in gossip nor towards FAIL.
-  void suspect_privately(Node& node);
+  void suspect_privately(const Node& node);
   // This process stood still. Its suspicions count for nobody until it observes them again.
   void outdate_suspicions();
 
-  void mark_failed(Node& node);
-  void clear_failed(Node& node) { node.clear(bus::kFlagFail); }
+  void mark_failed(const Node& node);
+  void clear_failed(const Node& node) { nodes_.set_health(node, Health::kUp); }
   bool failed_as_owner(const Node& node) const { return node.failed_as_owner_; }
   Micros failed_for(const Node& node) const { return now_ - node.failed_at_; }
 
   // These two return false if the set of reporters stays the same.
-  bool add_report(Node& about, const NodeId& reporter);
-  bool remove_report(Node& about, const NodeId& reporter);
+  bool add_report(const Node& about, const NodeId& reporter);
+  bool remove_report(const Node& about, const NodeId& reporter);
   // Drops the reports that are older than `validity`, and returns the others.
-  const std::vector<FailureReport>& fresh_reports(Node& about, Micros validity);
+  const std::vector<FailureReport>& fresh_reports(const Node& about, Micros validity);
 
-  void forget(Node& node);
+  void forget(const Node& node);
 
  private:
   const Instant& now_;
-  const Membership& nodes_;
+  NodeTable& nodes_;
   size_t suspects_ = 0;
 };
 

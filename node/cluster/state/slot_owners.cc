@@ -3,14 +3,14 @@
 
 namespace guccho::cluster {
 
-void SlotOwners::set_owner(Slot slot, Node* node) {
-  Node* const before = std::exchange(owners_[slot.value], node);
+void SlotOwners::set_owner(Slot slot, const Node* node) {
+  const Node* before = std::exchange(owners_[slot.value], node);
   if (before == node) return;
   note_claimed(slot);
-  before != nullptr ? --before->slot_count : ++assigned_;
-  node != nullptr ? ++node->slot_count : --assigned_;
+  before != nullptr ? nodes_.count_slots(*before, -1) : void(++assigned_);
+  node != nullptr ? nodes_.count_slots(*node, 1) : void(--assigned_);
   bool is_urgent = node == nullptr;
-  for (Node* affected : {before, node}) {
+  for (const Node* affected : {before, node}) {
     if (affected == nullptr) continue;
     affected->slots_stale = affected->slot_text_stale = true;
     is_urgent |= affected->has(bus::kFlagMyself);
@@ -31,7 +31,7 @@ bool SlotOwners::owns_all(const Node& node, const SlotSet& slots) const {
   return all;
 }
 
-std::shared_ptr<const SlotSet> SlotOwners::of(Node& node) const {
+std::shared_ptr<const SlotSet> SlotOwners::of(const Node& node) const {
   if (std::exchange(node.slots_stale, false)) {
     const auto is_owned = [&](Slot slot) { return owner(slot) == &node; };
     node.slots = node.owns_slots() ? std::make_shared<SlotSet>(SlotSet::where(is_owned)) : nullptr;
@@ -39,7 +39,7 @@ std::shared_ptr<const SlotSet> SlotOwners::of(Node& node) const {
   return node.slots;
 }
 
-std::shared_ptr<const SlotSet> SlotOwners::claimed_by(Node& node) const {
+std::shared_ptr<const SlotSet> SlotOwners::claimed_by(const Node& node) const {
   auto slots = of(node);
   if (slots == nullptr || unclaimed_.empty()) return slots;
   auto claimed = std::make_shared<SlotSet>(*slots);

@@ -6,8 +6,9 @@
 #include <map>
 #include <memory>
 
+#include "node/cluster/common/node.h"
+#include "node/cluster/common/node_table.h"
 #include "node/cluster/common/view_changes.h"
-#include "node/cluster/state/node.h"
 
 namespace guccho::cluster {
 
@@ -20,20 +21,21 @@ class SlotOwners {
   };
 
   // `now` is the time of the current step.
-  SlotOwners(const Instant& now, ViewChanges& changes) : now_(now), changes_(changes) {}
+  SlotOwners(const Instant& now, ViewChanges& changes, NodeTable& nodes)
+      : now_(now), changes_(changes), nodes_(nodes) {}
 
-  Node* owner(Slot slot) const { return owners_[slot.value]; }
+  const Node* owner(Slot slot) const { return owners_[slot.value]; }
   uint16_t assigned() const { return assigned_; }
   bool owns_all(const Node& node, const SlotSet& slots) const;
   // Returns null for a node without slots.
-  std::shared_ptr<const SlotSet> of(Node& node) const;
+  std::shared_ptr<const SlotSet> of(const Node& node) const;
   // The same without the unclaimed slots, which nobody may claim in the node's name.
-  std::shared_ptr<const SlotSet> claimed_by(Node& node) const;
+  std::shared_ptr<const SlotSet> claimed_by(const Node& node) const;
   // The time of the last change of an owner, or of this node's start.
   Instant changed_at() const { return changed_at_; }
 
   void note_start() { changed_at_ = now_; }
-  void assign(Slot slot, Node& node) { set_owner(slot, &node); }
+  void assign(Slot slot, const Node& node) { set_owner(slot, &node); }
   void unassign(Slot slot) { set_owner(slot, nullptr); }
   void unassign_all(const Node& node);
 
@@ -45,11 +47,12 @@ class SlotOwners {
   void note_claimed(const Node& node, const SlotSet& slots);
 
  private:
-  void set_owner(Slot slot, Node* node);
+  void set_owner(Slot slot, const Node* node);
 
   const Instant& now_;
   ViewChanges& changes_;
-  std::array<Node*, kSlotCount> owners_{};
+  NodeTable& nodes_;
+  std::array<const Node*, kSlotCount> owners_{};
   uint16_t assigned_ = 0;
   Instant changed_at_{};
   std::map<uint16_t, Unclaimed> unclaimed_;

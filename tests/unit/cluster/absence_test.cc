@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "node/cluster/state/node.h"
+#include "node/cluster/common/node.h"
 #include "tests/unit/cluster/fabric.h"
 
 namespace guccho::cluster {

@@ -1,7 +1,7 @@
 // A primary is judged by its answers. In each cluster, node 3 is the replica of node 0.
 #include <gtest/gtest.h>
 
-#include "node/cluster/messages/health_note.h"
+#include "node/cluster/links/health_note.h"
 #include "tests/unit/cluster/fabric.h"
 
 namespace guccho::cluster::health_test {

@@ -1,5 +1,5 @@
 // The payload is the node's ID, a space, and the delay in milliseconds.
-#include "node/cluster/messages/health_note.h"
+#include "node/cluster/links/health_note.h"
 
 #include <fmt/core.h>
 

@@ -1,0 +1,175 @@
+// What gossip says about one node. Only NodeTable can change it, and each protocol keeps the rest in a PerNode.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "node/cluster/events.h"
+#include "node/cluster/peer_version.h"
+#include "node/cluster/view.h"
+
+namespace guccho::cluster {
+
+inline constexpr uint16_t kUnreachable = bus::kFlagFail | bus::kFlagPfail;
+
+struct FailureReport {
+  NodeId reporter;
+  Instant at;
+};
+
+struct Address {
+  std::string ip;           // empty if it is unknown
+  uint16_t port = 0;        // the TLS port if the bus uses TLS, and otherwise the plaintext port
+  uint16_t other_port = 0;  // the port of the other kind
+  uint16_t bus_port = 0;
+  friend bool operator==(const Address&, const Address&) = default;
+};
+
+struct Node {
+  NodeId id;
+  // A later node may reuse the index, but never the serial number.
+  uint32_t index = 0;
+  uint64_t serial = 0;
+  uint16_t flags = 0;  // bus::NodeFlag
+
+  // --- where it is ---
+  Address address;
+  bool ports_confirmed = false;  // see NodeView
+  std::string hostname;
+  bus::ClientAddress client;
+  std::string zone;
+  bus::Placement placement;
+
+  // --- its shard ---
+  NodeId shard_id;
+  // The slot owner that led its shard when this process started. This tells shards apart until their IDs are heard.
+  NodeId primary_at_start;
+  const Node* primary = nullptr;      // null for a primary, and for a replica whose primary is unknown
+  std::vector<const Node*> replicas;  // ascending by ID
+  uint32_t replicas_gained = 0;       // counts each node that has begun to follow it
+  ConfigEpoch config_epoch;
+  uint16_t slot_count = 0;
+
+  // --- from the header of its last message ---
+  bool has_spoken = false;  // since this process started
+  PeerVersion version;
+  bool takes_extensions = false;
+  bool takes_shard_id = false;
+  ReplOffset offset;
+  bus::OwnHeader own;
+
+  // --- from its last heartbeat ---
+  bus::GenerationInfo generation;
+  bool generation_heard = false;  // since this process started
+  bus::HistoryInfo told;
+  Instant told_at{};
+
+  // --- No protocol owns these yet. ---
+  mutable uint64_t gossip_round = 0;
+  mutable std::optional<Instant> ping_sent;
+  mutable std::optional<Instant> pong_received;
+  mutable ConfigEpoch slots_epoch;
+  mutable std::shared_ptr<const SlotSet> slots;
+  mutable bool slots_stale = false;
+  mutable std::string slot_text;
+  mutable bool slot_text_stale = false;
+  mutable Instant last_ping{};
+  mutable uint64_t pings_sent = 0;
+  mutable uint64_t pongs_received = 0;
+  mutable uint64_t asked_ping = 0;
+  mutable CurrentEpoch epoch_answered;
+  mutable Instant heard{};
+  mutable std::optional<Instant> heard_serving;
+  mutable Instant late_until{};
+  mutable bool failed_before_start = false;
+  mutable std::optional<Instant> stood_at;
+  mutable bool answered_here = false;
+  mutable bool is_known_late = false;
+  mutable bool lacks_our_answer = false;
+  mutable Instant pinged_at{};
+  mutable std::optional<Instant> only_sends_since;
+  mutable Instant heard_inbound{};
+  mutable Instant port_failed_at{};
+  mutable std::optional<Instant> voted_time;
+  mutable NodeId voted_replica;
+  mutable std::optional<Instant> orphaned_since;
+  mutable bool knows_our_slots = true;
+  mutable bus::ShardRoot root;
+  mutable uint32_t incarnation = 0;
+  mutable TimelineHistory former_copy;
+  mutable Instant former_told_at{};
+  mutable std::optional<Instant> answered_on_link;
+  mutable std::optional<Instant> rejected_us_at;
+  mutable uint64_t promises_of_list = 0;
+  mutable Instant promises_at{};
+  mutable std::optional<bus::Digests> digests;
+  mutable std::optional<Instant> differs_since;
+  mutable bool is_watched = true;
+  mutable NodeIndex view_index = kNoNode;
+  mutable bool suspicion_private_ = false;
+  mutable bool failed_as_owner_ = false;
+  mutable Instant failed_at_{};
+  mutable std::vector<FailureReport> reports_;
+  bool pfail_now() const { return pfail() && !suspicion_private_; }
+  bool is_reported() const { return !reports_.empty(); }
+
+  bool has(uint16_t flag) const { return (flags & flag) != 0; }
+  bool is_primary() const { return has(bus::kFlagPrimary); }
+  bool is_replica() const { return has(bus::kFlagReplica); }
+  bool in_handshake() const { return has(bus::kFlagHandshake); }
+  // Returns true for another member of the cluster.
+  bool is_peer() const { return !has(bus::kFlagMyself | bus::kFlagHandshake); }
+  bool pfail() const { return has(bus::kFlagPfail); }
+  bool failed() const { return has(bus::kFlagFail); }
+  bool owns_slots() const { return slot_count > 0; }
+  bool is_guccho() const { return version.is_guccho(); }
+  // This includes Valkey. A node that has been silent since this process started is neither Guccho nor Redis.
+  bool is_redis() const { return has_spoken && !is_guccho(); }
+  const Node& shard_primary() const { return is_replica() && primary != nullptr ? *primary : *this; }
+};
+
+inline bool is_slot_owner(const Node& n) {
+  return n.is_primary() && n.owns_slots();
+}
+
+inline bool has_place(const Node& n) {
+  return !n.zone.empty() || !n.placement.machine.empty();
+}
+
+inline const Node& primary_or_self(const Node& n) {
+  return n.primary != nullptr ? *n.primary : n;
+}
+
+inline bool are_of_one_shard(const Node& a, const Node& b) {
+  return &primary_or_self(a) == &primary_or_self(b) || a.primary == &b || b.primary == &a ||
+         (!a.shard_id.is_null() && a.shard_id == b.shard_id);
+}
+
+// An older node would take a joint list for a plain one.
+inline bool can_read(const Node& n, const bus::VoterList& list) {
+  return !list.joint || n.version.knows_healing();
+}
+
+// Heartbeats name a node by the first 64 bits of its ID.
+inline uint64_t short_name(const NodeId& id) {
+  return timelines::name_of(id.view()).value;
+}
+
+inline bool has_announced_move(const Node& source, const Node& target) {
+  return source.told.move_target == short_name(target.id);
+}
+
+inline void on_new_link(const Node& node) {
+  if (node.pongs_received < node.asked_ping) node.asked_ping = node.pings_sent + 1;
+  node.pongs_received = node.pings_sent;
+}
+
+inline void on_pong_of_link(const Node& node, const bus::Header& h) {
+  if (node.pongs_received < node.pings_sent) ++node.pongs_received;
+  node.epoch_answered = h.current_epoch;
+}
+
+}  // namespace guccho::cluster

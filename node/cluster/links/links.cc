@@ -1,0 +1,171 @@
+// Opens a link when it is missing, and replaces one that is stuck.
+#include "node/cluster/links/links.h"
+
+#include "node/cluster/invariant.h"
+#include "node/cluster/membership/membership.h"
+#include "node/cluster/peers/failure.h"
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/state/bus_state.h"
+#include "node/cluster/state/failure_detector.h"
+
+namespace guccho::cluster {
+namespace {
+
+constexpr Millis kMinReconnectPause{100};  // as in Redis
+constexpr Millis kMaxReconnectPause{1000};
+// The pause before a distant node grows by this much for each member, which bounds the cluster's rate of attempts.
+constexpr Millis kPausePerMember{10};
+constexpr Millis kMinHostnamePeriod{1000};
+
+bool has_address(const Node& n) {
+  return n.address.bus_port != 0 && !n.address.ip.empty() && !n.has(bus::kFlagNoAddr);
+}
+
+}  // namespace
+
+const Node* Links::node_at(LinkId link) const {
+  const auto found = by_id_.find(link.value);
+  return found == by_id_.end() ? nullptr : found->second;
+}
+
+void Links::connect(const Node& node, OpenLink where) {
+  Peer& peer = peers_[node];
+  peer.state = State::kConnecting;
+  peer.id = where.link = reserve();
+  peer.since = now();
+  peer.is_by_hostname = !where.hostname.empty();
+  by_id_[peer.id.value] = &node;
+  nodes_->touch(node);
+  step_->act(std::move(where));
+}
+
+void Links::detach(const Node& node) {
+  Peer& peer = peers_[node];
+  by_id_.erase(std::exchange(peer.id, LinkId()).value);
+  peer.state = State::kClosed;
+  peer.has_light_frames = false;
+  nodes_->touch(node);
+  step_->changed(Urgency::kRefresh);
+}
+
+void Links::open(const Node& node) {
+  if (!has_link(node) && has_address(node)) connect(node, {.ip = node.address.ip, .bus_port = node.address.bus_port});
+}
+
+void Links::close(const Node& node) {
+  if (!has_link(node)) return;
+  step_->act(CloseLink{link_of(node)});
+  detach(node);
+}
+
+void Links::close_after_sending(const Node& node) {
+  step_->emit(CloseLink{link_of(node)});
+  detach(node);
+}
+
+void Links::reconnect(const Node& node) {
+  close(node);
+  peers_[node].connect_after = now();
+  open(node);
+}
+
+void Links::end_pause(const Node& node) {
+  if (has_link(node) || peers_[node].connect_after <= now() + kMinReconnectPause) return;
+  peers_[node].connect_after = now();
+  nodes_->touch(node);
+}
+
+void Links::renew(const Node& node) {
+  if (is_open(node)) peers_[node].since = now();
+}
+
+void Links::on_event(const LinkEstablished& e) {
+  const Node* node = node_at(e.link);
+  if (node == nullptr) return step_->act(CloseLink{e.link});
+  Peer& peer = peers_[*node];
+  if (node->ping_sent >= peer.since) node->ping_sent.reset();
+  peer.state = State::kOpen;
+  peer.since = now();
+  node->answered_on_link.reset();
+  on_new_link(*node);
+  nodes_->touch(*node);
+  step_->changed(Urgency::kRefresh);
+  membership_->greet(*node);
+  if (!node->ping_sent) node->ping_sent = now();
+}
+
+// A long pause delays nothing, since a node that comes back connects by itself.
+Micros Links::reconnect_pause(const Node& node) const {
+  if (!bus_.is_flat || !node.failed()) return kMinReconnectPause;
+  const Micros longest =
+      std::max<Micros>(kMaxReconnectPause, kPausePerMember * (timing_.is_near(node) ? 0 : std::ssize(*nodes_)));
+  return std::clamp<Micros>(failures_.failed_for(node) / 4, kMinReconnectPause, longest);
+}
+
+void Links::on_event(const LinkFailed& e) {
+  const Node* node = node_at(e.link);
+  if (node == nullptr) return;
+  detach(*node);
+  peers_[*node].connect_after = now() + reconnect_pause(*node);
+  if (!node->ping_sent) node->ping_sent = now();
+  if (e.refused) suspicions_.on_evidence_of_death(*node, "its port refuses connections");
+}
+
+void Links::on_event(const LinkLost& e) {
+  const Node* node = node_at(e.link);
+  if (node == nullptr) return;
+  detach(*node);
+  if (!node->ping_sent) node->ping_sent = now();
+  // If the process has ended, its kernel refuses this attempt at once.
+  if (e.reset) open(*node);
+}
+
+// A node that has not answered for the node timeout may have moved, so some attempts go to its host name.
+Instant Links::hostname_due_at(const Node& node) const {
+  if (node.hostname.empty() || node.in_handshake() || !node.ping_sent) return Instant::max();
+  const Micros period = std::max(config_.node_timeout, kMinHostnamePeriod);
+  return std::max(*node.ping_sent + config_.node_timeout, peers_[node].hostname_tried_at + period);
+}
+
+// The connection to a silent peer may be broken. So a new one is tried after half of the timeout, before a suspicion.
+Instant Links::stuck_at(const Node& node) const {
+  if (!has_link(node) || (is_open(node) && !node.ping_sent)) return Instant::max();
+  const Millis timeout = timing_.peer_timeout();
+  const Instant old_enough = peers_[node].since + timeout;
+  if (!is_open(node)) return just_after(old_enough);
+  const Instant overdue = std::min(*node.ping_sent + timeout, std::max(*node.ping_sent, node.heard) + timeout / 2);
+  return just_after(std::max(old_enough, overdue));
+}
+
+void Links::maintain(const Node& node) {
+  if (now() >= stuck_at(node)) close(node);
+  if (!has_link(node) && now() >= peers_[node].connect_after) {
+    if (now() >= hostname_due_at(node)) {
+      peers_[node].hostname_tried_at = now();
+      // The members of a cluster usually have the same bus port.
+      const uint16_t bus_port = node.address.bus_port != 0 ? node.address.bus_port : self_->address.bus_port;
+      connect(node, {.bus_port = bus_port, .hostname = node.hostname});
+    }
+    open(node);
+  }
+  // The failure detector also counts the time in which no attempt succeeds or can be made.
+  if (!is_open(node)) {
+    if (!node.ping_sent) node.ping_sent = now();
+  }
+}
+
+Instant Links::next_visit(const Node& node) const {
+  if (has_link(node)) return stuck_at(node);
+  return std::max(peers_[node].connect_after, has_address(node) ? Instant::min() : hostname_due_at(node));
+}
+
+void Links::audit() const {
+  size_t links = 0;
+  for (const Node* n : *nodes_) {
+    require(node_at(link_of(*n)) == (has_link(*n) ? n : nullptr), "a link leads to one node");
+    links += has_link(*n) ? 1 : 0;
+  }
+  require(links == by_id_.size() && !has_link(*self_), "only the other known nodes have links");
+}
+
+}  // namespace guccho::cluster

@@ -1,0 +1,95 @@
+// Keeps one outbound connection to each node, and sends all messages.
+//
+// States:    Closed -> Connecting -> Open -> Closed, for each node. A node's inbound links need no state.
+// Messages:  a message leaves after the files of its step are on disk. It is dropped if its link is not open.
+// Saved:     nothing.
+// Waits:     an attempt to connect ends after the peer timeout. An open link is replaced if a PING stays unanswered.
+#pragma once
+
+#include <unordered_map>
+#include <vector>
+
+#include "node/cluster/common/per_node.h"
+#include "node/cluster/context.h"
+#include "node/cluster/links/health_note.h"
+
+namespace guccho::cluster {
+
+class Links : Context {
+ public:
+  using Context::Context;
+
+  // Returns an ID with the value 0 if the link is closed.
+  LinkId link_of(const Node& node) const { return peers_[node].id; }
+  bool has_link(const Node& node) const { return peers_[node].state != State::kClosed; }
+  bool is_open(const Node& node) const { return peers_[node].state == State::kOpen; }
+  // Returns true for this node, and for a member that has an open link and is not suspected.
+  bool is_reachable(const Node& node) const {
+    return &node == self_ || (is_open(node) && !node.has(kUnreachable | bus::kFlagHandshake));
+  }
+  bool is_by_hostname(const Node& node) const { return peers_[node].is_by_hostname; }
+  // Returns null for an inbound link, and for one that was closed.
+  const Node* node_at(LinkId link) const;
+
+  // --- connections (links.cc) ---
+  void open(const Node& node);
+  void close(const Node& node);
+  // Closes the link behind the messages of this step.
+  void close_after_sending(const Node& node);
+  // The node has a new address.
+  void reconnect(const Node& node);
+  // The node has spoken, so the next tick may connect to it.
+  void end_pause(const Node& node);
+  // The node waits for its disk, so a new link would not bring its answer sooner.
+  void renew(const Node& node);
+  // Names a connection that is no bus link.
+  LinkId reserve() { return LinkId(next_id_++); }
+  void on_event(const LinkEstablished& e);
+  void on_event(const LinkFailed& e);
+  void on_event(const LinkLost& e);
+  void maintain(const Node& node);
+  Instant next_visit(const Node& node) const;
+  void audit() const;
+
+  // --- messages (messages.cc) ---
+  bus::Header make_header(bus::MessageType type, const Node* to) const;
+  void send(LinkId link, bus::Message message);
+  void send(const Node& to, bus::Message message);
+  void send(const Node& to, bus::MessageType type, bus::Body body);
+  void broadcast(bus::MessageType type, const bus::Body& body);
+  // These three send nothing to a node that would not understand the message. A claim message carries the ledger.
+  void send_claim(const Node& to, bus::ClaimBody::Step step, const bus::Claim& claim = {});
+  void send_note(const Node& to, const HealthNote& note);
+  void send_note(LinkId link, const Node& to, const HealthNote& note);
+  std::vector<Effect> signs_of_life() const;
+
+  // --- pub/sub (messages.cc) ---
+  void offer_light_frames(const Node& node);
+  void on_event(const PublishToCluster& e);
+  void on_publish(const bus::Message& m);
+
+ private:
+  enum class State : uint8_t { kClosed, kConnecting, kOpen };
+  struct Peer {
+    State state = State::kClosed;
+    LinkId id;
+    Instant since{};  // when the link entered its state, or was renewed
+    bool is_by_hostname = false;
+    bool has_light_frames = false;
+    Instant connect_after{};
+    Instant hostname_tried_at{};
+  };
+
+  void connect(const Node& node, OpenLink where);
+  void detach(const Node& node);
+  Micros reconnect_pause(const Node& node) const;
+  Instant hostname_due_at(const Node& node) const;
+  Instant stuck_at(const Node& node) const;
+  bus::OwnHeader make_own_header(const Node* to) const;
+
+  PerNode<Peer> peers_;
+  std::unordered_map<uint64_t, const Node*> by_id_;
+  uint64_t next_id_ = 1;
+};
+
+}  // namespace guccho::cluster

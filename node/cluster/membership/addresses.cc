@@ -1,0 +1,168 @@
+// Stores what each node says about itself, and learns nodes and addresses from gossip.
+#include <fmt/core.h>
+
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/membership/membership.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/peers/failure.h"
+#include "node/cluster/state/local_data.h"
+
+namespace guccho::cluster {
+namespace {
+
+Address address_in(const bus::Gossip& entry) {
+  return {entry.ip, entry.port, entry.plain_port, entry.bus_port};
+}
+
+}  // namespace
+
+Address Membership::address_of_sender(const MessageReceived& e) {
+  const bus::Header& h = e.message->header;
+  return {h.ip.empty() ? e.remote_ip : h.ip, h.port, h.plain_port, h.bus_port};
+}
+
+void Membership::announce_self() {
+  const Announce& a = config_.announce;
+  Node& self = nodes_->edit(*self_);
+  if (!a.ip.empty()) self.address.ip = a.ip;
+  self.address.port = config_.tls_cluster ? a.tls_port : a.tcp_port;
+  self.address.other_port = config_.tls_cluster ? a.tcp_port : a.tls_port;
+  self.address.bus_port = a.bus_port;
+  self.ports_confirmed = true;
+  self.hostname = a.hostname;
+  self.zone = a.zone;
+  self.placement = {.machine = a.machine, .wants_classic = config_.classic_voters};
+  self.client = {.ipv4 = a.client_ipv4, .ipv6 = a.client_ipv6, .port = a.client_port, .tls_port = a.client_tls_port};
+  self.version = own_version();
+  nodes_->change_flags(self, bus::kFlagNoFailover, config_.replica_no_failover ? bus::kFlagNoFailover : 0);
+  files_->save_later();
+  step_->changed(Urgency::kNow);
+}
+
+// As in Redis, a node without cluster-announce-ip takes the address at which a MEET, or its first PING, has arrived.
+void Membership::learn_own_address(const MessageReceived& e) {
+  if (!config_.announce.ip.empty() || e.local_ip.empty() || e.local_ip == self_->address.ip) return;
+  if (e.message->header.type != bus::MessageType::kMeet && !self_->address.ip.empty()) return;
+  nodes_->edit(*self_).address.ip = e.local_ip;
+  files_->save_later();
+  step_->changed(Urgency::kTick);
+  step_->notice("This node's own IP address is now " + e.local_ip);
+}
+
+void Membership::on_header(const Node& sender, const bus::Header& h) {
+  Node& node = nodes_->edit(sender);
+  node.has_spoken = true;
+  node.takes_extensions |= (h.message_flags & bus::kMessageExtensions) != 0;
+  const PeerVersion version = sender_version(h);
+  if (std::exchange(node.version, version) != version) step_->changed(Urgency::kTick);
+  // A restarted peer leaves its voter list out until it knows that this node is Guccho. Its earlier word then holds.
+  const bus::OwnHeader own = h.own.value_or(bus::OwnHeader());
+  if ((own.meant || !h.own) && std::exchange(node.own, own) != own) step_->changed(Urgency::kTick);
+  if (std::exchange(node.offset, h.offset) != h.offset) step_->changed(Urgency::kRefresh);
+  if (((node.flags ^ h.flags) & bus::kFlagNoFailover) != 0) {
+    node.flags ^= bus::kFlagNoFailover;
+    step_->changed(Urgency::kTick);
+  }
+}
+
+void Membership::on_names(const Node& sender, const bus::Extensions& x) {
+  Node& node = nodes_->edit(sender);
+  if (std::string hostname = x.hostname.value_or(""); hostname != node.hostname) {
+    node.hostname = std::move(hostname);
+    files_->save_later();
+    step_->changed(Urgency::kTick);
+  }
+  if (x.shard_id) {
+    // Until Valkey knows this node's shard ID, it would mistake a failover in that shard for a slot move.
+    if (!std::exchange(node.takes_shard_id, true) && node.version.is_valkey()) heartbeats_.send_ping(node);
+    if (std::exchange(node.shard_id, *x.shard_id) != *x.shard_id) {
+      step_->changed(Urgency::kTick);
+      if (!primary_or_self(node).owns_slots()) files_->save_later();
+    }
+    const bool back = data_.shard_made_up && sender.primary == self_;
+    if (back) data_.shard_made_up = false;
+    if ((&sender == self_->primary || back) && self_->shard_id != sender.shard_id) {
+      nodes_->set_shard_id(*self_, sender.shard_id);
+      files_->save_state_file();
+    }
+  }
+  const auto client = (x.client_address ? x.client_address : x.valkey_client_address).value_or(bus::ClientAddress());
+  if (const std::string zone = x.zone.value_or(""); client != node.client || zone != node.zone) {
+    node.client = client;
+    node.zone = zone;
+    step_->changed(Urgency::kTick);
+  }
+}
+
+void Membership::on_history(const Node& sender, const bus::HistoryInfo& info) {
+  nodes_->edit(sender).told = info;
+  nodes_->edit(sender).told_at = now();
+}
+
+void Membership::on_generation(const Node& sender, const bus::Extensions& x) {
+  Node& node = nodes_->edit(sender);
+  node.placement = x.placement.value_or(bus::Placement());
+  node.generation_heard = true;
+  if (std::exchange(node.generation, *x.generation) != *x.generation) step_->changed(Urgency::kTick);
+}
+
+// The node's ID is known, so it needs no handshake. A stranger at its address would answer with another ID.
+void Membership::learn_node(const bus::Gossip& entry) {
+  if ((entry.flags & (bus::kFlagNoAddr | bus::kFlagHandshake)) != 0 || entry.ip.empty() || entry.bus_port == 0) return;
+  if (is_banned(entry.id)) return;
+  const auto role = static_cast<uint16_t>(entry.flags & (bus::kFlagPrimary | bus::kFlagReplica));
+  Node& node = nodes_->add(entry.id, role != 0 ? role : uint16_t{bus::kFlagPrimary});
+  node.address = address_in(entry);
+  files_->save_later();
+  links_->open(node);
+}
+
+void Membership::move_node(const Node& node, const Address& address) {
+  nodes_->edit(node).address = address;
+  nodes_->change_flags(node, bus::kFlagNoAddr, 0);
+  links_->reconnect(node);
+  files_->save_later();
+}
+
+// Gossip changes an address only if this node cannot reach the peer and the sender can.
+void Membership::learn_address(const Node& node, const bus::Gossip& entry) {
+  constexpr uint16_t kLost = kUnreachable | bus::kFlagNoAddr;
+  if (!node.has(kLost) || (entry.flags & kLost) != 0 || entry.ip.empty() || entry.bus_port == 0) return;
+  if (node.address.ip == entry.ip && node.address.port == entry.port && node.address.bus_port == entry.bus_port) return;
+  nodes_->edit(node).ports_confirmed = false;
+  move_node(node, address_in(entry));
+  step_->changed(Urgency::kTick);
+}
+
+// Only a link that the sender has opened can show a new address.
+void Membership::update_address(const Node& sender, const MessageReceived& e) {
+  const Address address = address_of_sender(e);
+  if (e.link == links_->link_of(sender) || address.bus_port == 0 || address.ip.empty()) return;
+  if (!std::exchange(nodes_->edit(sender).ports_confirmed, true)) step_->changed(Urgency::kTick);
+  if (address == sender.address) return;
+  move_node(sender, address);
+  step_->changed(Urgency::kNow);
+  step_->notice(fmt::format("Address updated for node {}, now {}:{}", sender.id.view(), address.ip, address.port));
+  if (self_->is_replica() && self_->primary == &sender) {
+    step_->emit(SetReplicaOf{.primary = sender.id, .reason = "the primary's address changed"});
+  }
+}
+
+// The node loses its address here, until gossip or its own PING tells a new one.
+void Membership::on_stranger_at_address(const Node& node, const NodeId& stranger) {
+  step_->log(LogLevel::kDebug,
+             fmt::format("At the address of node {}, a PONG came from node {}", node.id.view(), stranger.view()));
+  const bool was_by_hostname = links_->is_by_hostname(node);
+  links_->close(node);
+  if (was_by_hostname) return;
+  nodes_->change_flags(node, 0, bus::kFlagNoAddr);
+  nodes_->edit(node).address = {};
+  nodes_->edit(node).ports_confirmed = false;
+  files_->save_later();
+  step_->changed(Urgency::kTick);
+  // Without the suspicion, peers would keep telling each other the old address.
+  suspicions_.on_evidence_of_death(node, "another node answers at its address");
+}
+
+}  // namespace guccho::cluster

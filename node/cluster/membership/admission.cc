@@ -1,0 +1,124 @@
+// Who may join this node. If two nodes with data joined, the greater epoch would make the other node drop its keys.
+//
+// So a lone node with keys takes all slots before its first handshake, and refuses a node that has data too. Two
+// clusters refuse each other if both know an owner of one slot and they have no node in common.
+#include <fmt/core.h>
+
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/membership/membership.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/slot_owners.h"
+
+namespace guccho::cluster {
+
+// An epoch above 0 shows after a restart that this node has had to do with a cluster.
+bool Membership::is_lone() const {
+  return config_.may_be_lone && !was_member_ && nodes_->size() == 1 && slots_.assigned() == 0 &&
+         acceptor_.current_epoch().value == 0;
+}
+
+bool Membership::has_keys_alone() const {
+  const bool none_or_all = slots_.assigned() == 0 || slots_.assigned() == kSlotCount;
+  return config_.may_be_lone && none_or_all && (!data_.loaded || !data_.non_empty.empty()) && !nodes_->has_peers();
+}
+
+bool Membership::uses_databases() const {
+  return data_.other_databases || std::ranges::any_of(*nodes_, [](const Node* n) { return n->own.has_databases; });
+}
+
+bool Membership::may_refuse() const {
+  return has_keys_alone() || uses_databases() || config_.acknowledge_replica || slots_.assigned() != 0;
+}
+
+// With `after_its_meet`, this node has admitted the sender's MEET, and `h` ends the handshake that followed.
+Status Membership::check_joiner(const bus::Header& h, bool after_its_meet) const {
+  const bool has_other_shard = h.primary ? *h.primary != self_->id : h.slots != nullptr && !h.slots->empty();
+  const bool knows_owners = h.cluster_ok || h.primary || (h.own && h.own->has_data);
+  // The answer to the MEET has told the sender of this node's slots, so it is no surprise that it knows an owner.
+  const bool knows_this_node = after_its_meet && slots_.assigned() != 0;
+  const bool has_data = has_other_shard || (knows_owners && !knows_this_node);
+  if (has_keys_alone() && !data_.loaded) return fail("StillLoading: this node does not know yet whether it holds keys");
+  if (has_keys_alone() && has_data) {
+    return fail(
+        "BothHoldData: this node holds keys, and the other one holds keys or knows owners of slots. Empty one of them");
+  }
+  if (sender_version(h).is_older() && uses_databases()) {
+    return fail("DatabasesUnknown: other databases than 0 hold keys, and it is not Guccho or is an earlier version");
+  }
+  if (config_.acknowledge_replica && sender_version(h).lacks_claims()) {
+    return fail(
+        "AcknowledgeUnknown: 'acknowledge replica' is set, and it is not Guccho or is an earlier version. Upgrade it, "
+        "or set 'acknowledge primary'");
+  }
+  return {};
+}
+
+bool Membership::admits(const bus::Header& h, bool after_its_meet) {
+  if (nodes_->contains(h.sender)) return true;
+  const Status admitted = check_joiner(h, after_its_meet);
+  if (!admitted && std::exchange(last_refused_, h.sender) != h.sender) {
+    step_->log(LogLevel::kWarning,
+               fmt::format("Handshake with node {} refused. {}.", h.sender.view(), admitted.error().text));
+  }
+  return admitted.has_value();
+}
+
+void Membership::take_slots_for_keys() {
+  if (!has_keys_alone() || !data_.loaded || slots_.assigned() != 0) return;
+  for (Slot slot; slot.value < kSlotCount; ++slot.value) slots_.assign(slot, *self_);
+  files_->must_save();
+  step_->notice("This node holds keys, and takes all slots before it meets another one.");
+}
+
+// Returns true if a stranger knows another owner of some slot than this node does.
+bool Membership::disputes_slots(const bus::Header& h) const {
+  if (h.own && (h.own->disputes_slots || (h.own->knows_all_owners && slots_.assigned() != 0))) return true;
+  bool has_owner = false;
+  if (h.slots != nullptr) h.slots->for_each([&](Slot s) { has_owner |= slots_.owner(s) != nullptr; });
+  return has_owner;
+}
+
+bool Membership::has_node_in_common(const bus::Message& m) const {
+  const bus::Header& h = m.header;
+  const auto is_known = [&](const NodeId& id) { return nodes_->contains(id); };
+  const bool lists_this_node = h.own && h.own->meant && !h.own->in_handshake;
+  return lists_this_node || (h.primary && is_known(*h.primary)) ||
+         std::ranges::any_of(std::get<bus::PingBody>(m.body).gossip, is_known, &bus::Gossip::id);
+}
+
+bool Membership::is_from_rival_cluster(const bus::Message& m) {
+  if (nodes_->contains(m.header.sender) || !disputes_slots(m.header) || has_node_in_common(m)) return false;
+  if (std::exchange(last_refused_, m.header.sender) != m.header.sender) report_rival_cluster(m.header.sender.view());
+  return true;
+}
+
+void Membership::report_rival_cluster(std::string_view node) {
+  step_->log(LogLevel::kWarning,
+             fmt::format("Handshake with node {} refused. AnotherCluster: both nodes know an owner of the same slots, "
+                         "and no node in common. To merge two clusters, import the keys of one, and reset its nodes.",
+                         node));
+}
+
+// A member that has lost its files starts as a lone node. It must not serve its empty data to the cluster's clients.
+void Membership::on_strangers_ping(const bus::Header& h) {
+  if (!is_lone() || (h.own && h.own->in_handshake) || h.sender == last_refused_) return;
+  acceptor_.observe_epoch(CurrentEpoch(1));
+  files_->must_save();
+  step_->log(LogLevel::kWarning,
+             fmt::format("CalledByCluster: node {} lists this address as a member's, so this node stops serving alone. "
+                         "Send CLUSTER MEET to join, or CLUSTER ADDSLOTSRANGE 0 16383 to serve alone all the same.",
+                         h.sender.view()));
+}
+
+void Membership::review() {
+  if (step_->view->lone != is_lone()) step_->changed(Urgency::kNow);
+  if (!config_.may_be_lone || was_member_ || !nodes_->has_peers()) return;
+  was_member_ = true;
+  step_->changed(Urgency::kNow);
+  step_->log(LogLevel::kWarning,
+             "This node is a member of a cluster: set 'cluster-enabled yes' (CONFIG REWRITE does). Without it the node "
+             "starts as an empty server of its own if it ever loses its files.");
+}
+
+}  // namespace guccho::cluster
