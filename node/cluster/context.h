@@ -14,7 +14,6 @@ namespace guccho::cluster {
 
 struct Core;
 class Acceptor;
-class Answers;
 class Arrivals;
 class Availability;
 class BusTiming;
@@ -75,8 +74,6 @@ class SlotRequests;
 class Snapshots;
 class StateFiles;
 class StepCheck;
-class Suspicions;
-class TwinWrites;
 class VoterRegister;
 class Voters;
 class Voting;
@@ -105,6 +102,8 @@ struct Context {
   Pointer<StateFiles> files_;
   Pointer<Membership> membership_;
   Pointer<Links> links_;
+  Pointer<FailureDetector> failures_;
+  Pointer<Incarnations> incarnations_;
 
   // No protocol owns these parts and rules yet.
   Voters& voters_;
@@ -119,12 +118,8 @@ struct Context {
   ClusterDigests& digests_;
   GossipChoice& gossip_choice_;
   Heartbeats& heartbeats_;
-  Suspicions& suspicions_;
-  Answers& answers_;
-  Incarnations& incarnations_;
   FlatBus& flat_bus_;
   LostWrites& lost_writes_;
-  TwinWrites& twin_writes_;
   Roots& roots_;
   Leftovers& leftovers_;
   OutdatedCopy& outdated_copy_;
@@ -170,7 +165,6 @@ struct Context {
   StepCheck& step_check_;
   Candidacy& election_;
   SlotOwners& slots_;
-  FailureDetector& failures_;
   OwnRecords& own_;
   VoterRegister& electorate_;
   ListState& lists_;

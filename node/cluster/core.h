@@ -25,21 +25,20 @@
 #include "node/cluster/dispatch/slot_requests.h"
 #include "node/cluster/dispatch/snapshot.h"
 #include "node/cluster/dispatch/step_check.h"
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/health/absence.h"
 #include "node/cluster/health/port_probes.h"
 #include "node/cluster/health/relief.h"
 #include "node/cluster/health/shard_wait.h"
 #include "node/cluster/health/state.h"
+#include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/digests.h"
 #include "node/cluster/messages/gossip_choice.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/peers/answers.h"
-#include "node/cluster/peers/failure.h"
 #include "node/cluster/peers/flat_bus.h"
-#include "node/cluster/peers/incarnation.h"
 #include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/copy_age.h"
@@ -64,7 +63,6 @@
 #include "node/cluster/roles/roots.h"
 #include "node/cluster/roles/roster.h"
 #include "node/cluster/roles/shard_moves.h"
-#include "node/cluster/roles/twin_writes.h"
 #include "node/cluster/roles/whole_slots.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/core_state.h"
@@ -77,6 +75,8 @@ struct Core : CoreState {
   StateFiles files{*this};
   Membership membership{*this};
   Links links{*this};
+  FailureDetector failures{*this};
+  Incarnations incarnations{*this};
   Voters voters{*this};
   Acceptor acceptor{*this};
   BusTiming timing{*this};
@@ -89,12 +89,8 @@ struct Core : CoreState {
   ClusterDigests digests{*this};
   GossipChoice gossip_choice{*this};
   Heartbeats heartbeats{*this};
-  Suspicions suspicions{*this};
-  Answers answers{*this};
-  Incarnations incarnations{*this};
   FlatBus flat_bus{*this};
   LostWrites lost_writes{*this};
-  TwinWrites twin_writes{*this};
   Roots roots{*this};
   Leftovers leftovers{*this};
   OutdatedCopy outdated_copy{*this};

@@ -7,18 +7,12 @@
 #include <string>
 #include <vector>
 
-#include "node/cluster/events.h"
 #include "node/cluster/peer_version.h"
 #include "node/cluster/view.h"
 
 namespace guccho::cluster {
 
 inline constexpr uint16_t kUnreachable = bus::kFlagFail | bus::kFlagPfail;
-
-struct FailureReport {
-  NodeId reporter;
-  Instant at;
-};
 
 struct Address {
   std::string ip;           // empty if it is unknown
@@ -69,52 +63,28 @@ struct Node {
 
   // --- No protocol owns these yet. ---
   mutable uint64_t gossip_round = 0;
-  mutable std::optional<Instant> ping_sent;
-  mutable std::optional<Instant> pong_received;
   mutable ConfigEpoch slots_epoch;
   mutable std::shared_ptr<const SlotSet> slots;
   mutable bool slots_stale = false;
   mutable std::string slot_text;
   mutable bool slot_text_stale = false;
-  mutable Instant last_ping{};
   mutable uint64_t pings_sent = 0;
   mutable uint64_t pongs_received = 0;
   mutable uint64_t asked_ping = 0;
   mutable CurrentEpoch epoch_answered;
-  mutable Instant heard{};
-  mutable std::optional<Instant> heard_serving;
-  mutable Instant late_until{};
-  mutable bool failed_before_start = false;
   mutable std::optional<Instant> stood_at;
-  mutable bool answered_here = false;
-  mutable bool is_known_late = false;
-  mutable bool lacks_our_answer = false;
-  mutable Instant pinged_at{};
-  mutable std::optional<Instant> only_sends_since;
-  mutable Instant heard_inbound{};
   mutable Instant port_failed_at{};
   mutable std::optional<Instant> voted_time;
   mutable NodeId voted_replica;
   mutable std::optional<Instant> orphaned_since;
   mutable bool knows_our_slots = true;
   mutable bus::ShardRoot root;
-  mutable uint32_t incarnation = 0;
-  mutable TimelineHistory former_copy;
-  mutable Instant former_told_at{};
-  mutable std::optional<Instant> answered_on_link;
-  mutable std::optional<Instant> rejected_us_at;
   mutable uint64_t promises_of_list = 0;
   mutable Instant promises_at{};
   mutable std::optional<bus::Digests> digests;
   mutable std::optional<Instant> differs_since;
   mutable bool is_watched = true;
   mutable NodeIndex view_index = kNoNode;
-  mutable bool suspicion_private_ = false;
-  mutable bool failed_as_owner_ = false;
-  mutable Instant failed_at_{};
-  mutable std::vector<FailureReport> reports_;
-  bool pfail_now() const { return pfail() && !suspicion_private_; }
-  bool is_reported() const { return !reports_.empty(); }
 
   bool has(uint16_t flag) const { return (flags & flag) != 0; }
   bool is_primary() const { return has(bus::kFlagPrimary); }

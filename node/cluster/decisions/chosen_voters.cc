@@ -5,10 +5,10 @@
 #include <set>
 #include <tuple>
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/quorum/voter_list.h"
 #include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/failure_detector.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/state/voter_register.h"
 
@@ -86,7 +86,7 @@ bool ChosenVoters::is_unsettled() const {
   if (std::ranges::any_of(*nodes_, [&](const Node* n) { return n->own.stands && links_->is_reachable(*n); }))
     return true;
   return std::ranges::any_of(*nodes_, [&](const Node* n) {
-    const bool stays_away = n->failed() && failures_.failed_for(*n) > kSeatKept * config_.node_timeout;
+    const bool stays_away = n->failed() && failures_->failed_for(*n) > kSeatKept * config_.node_timeout;
     return has_seat(*n) && !links_->is_reachable(*n) && !stays_away;
   });
 }

@@ -11,10 +11,10 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/queries/move_checks.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/roles/ownership.h"
@@ -94,7 +94,7 @@ void Claims::announce(const Round& round) {
 // If all voters asked each other whenever the source is slow, their messages would make it slower still.
 Millis Claims::patience_with_source(const bus::Claim& claim) {
   const Node* source = nodes_->find(claim.from);
-  return bus_.is_flat && source != nullptr && source != self_ && links_->is_reachable(*source) ? timing_.peer_timeout()
+  return bus_.is_flat && source != nullptr && source != self_ && links_->is_reachable(*source) ? failures_->timeout()
                                                                                                : Millis(0);
 }
 
@@ -103,7 +103,7 @@ void Claims::ask_voters(Round& round) {
   const bus::Claim& claim = round.subject();
   const Millis patience = patience_with_source(claim);
   if (now() >= round.ask_at() + patience) {
-    round.ask_again_at(now() + timing_.repeat_period(kAskForClaimAgain));
+    round.ask_again_at(now() + failures_->repeat_period(kAskForClaimAgain));
     for (const Node* n : *nodes_) {
       if (n != self_ && (voters_.is_voter(*n) || is_of_shards(*n, claim))) links_->send_claim(*n, Step::kAsk, claim);
     }

@@ -5,9 +5,10 @@
 #include <fmt/core.h>
 
 #include "node/cluster/decisions/election_timing.h"
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/copy_age.h"
 #include "node/cluster/queries/roster_checks.h"
@@ -54,7 +55,7 @@ bool Election::sibling_holds_more() const {
 
 // Why this replica does not stand. Null: it may.
 const char* Election::reason_not_to_stand() {
-  if (service_.twin.is_duplicate) return "";  // incarnation.cc reports it
+  if (incarnations_->is_duplicate()) return "";  // incarnation.cc reports it
   if (electorate_.unsure()) return "VotesForgotten: what we did as a voter is not known";
   if (voters_.accepted_small_list()) return "SmallVoterList: a list of fewer than three voters is being agreed on";
   if (!files_->can_save()) return "StateNotSaved: the epoch of an election could not be written to disk";
@@ -116,13 +117,13 @@ void Election::send_request(const Node& voter) {
 // a repeated request for what it is; Redis ones would log a refusal each time.
 void Election::ask_again() {
   Candidacy& e = election_;
-  const Instant due = e.asked_at() + timing_.repeat_period(kAskAgain);
+  const Instant due = e.asked_at() + failures_->repeat_period(kAskAgain);
   if (now() < due) {
     step_->wake_at(due);
     return;
   }
   e.note_asked(now());
-  step_->wake_at(now() + timing_.repeat_period(kAskAgain));
+  step_->wake_at(now() + failures_->repeat_period(kAskAgain));
   for (const Node* n : *nodes_) {
     const bool answered = votes_.has_accepted(n->id) || votes_.has_refused(n->id);
     if (n != self_ && n->is_guccho() && voters_.is_voter(*n) && !answered) send_request(*n);
@@ -144,7 +145,7 @@ void Election::ask_for_votes() {
     acceptor_.vote_for_self();
     votes_.add_acceptance(self_->id);
   }
-  step_->wake_at(now() + timing_.repeat_period(kAskAgain));
+  step_->wake_at(now() + failures_->repeat_period(kAskAgain));
   for (const Node* n : *nodes_) {
     if (n != self_ && (!bus_.is_flat || voters_.is_voter(*n) || are_of_one_shard(*self_, *n))) send_request(*n);
   }

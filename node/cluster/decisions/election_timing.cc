@@ -6,6 +6,7 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/queries/siblings.h"
@@ -70,7 +71,7 @@ Millis ElectionTiming::step_for() const {
   bool redis_sibling = false;
   for (const Node* r : siblings_.electable()) redis_sibling |= !r->is_guccho();
   if (redis_sibling) return kRedisRankStep;
-  const auto scaled = std::chrono::ceil<Millis>(bus_.round_trip * kStepRoundTrips);
+  const auto scaled = std::chrono::ceil<Millis>(failures_->round_trip() * kStepRoundTrips);
   return std::clamp(scaled, kMinStep, kMaxStep) + election_.disk_time();
 }
 
@@ -85,7 +86,7 @@ Millis ElectionTiming::election_delay(uint32_t rank) {
   redis |= std::any_of(nodes_->begin(), nodes_->end(),
                        [&](const Node* n) { return voters_.is_voter(*n) && n->is_redis() && !n->failed(); });
   if (alone && !redis) return Millis{0};
-  const Millis first = std::clamp(std::chrono::ceil<Millis>(bus_.round_trip * 2), kMinFirst, kMaxFirst);
+  const Millis first = std::clamp(std::chrono::ceil<Millis>(failures_->round_trip() * 2), kMinFirst, kMaxFirst);
   const Millis base = redis ? kRedisDelay : first;
   const Millis chance = redis ? kRedisDelay : kFirstJitter;
   return base + step_->jitter(chance) + step_for() * rank;

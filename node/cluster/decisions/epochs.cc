@@ -3,10 +3,10 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/queries/move_checks.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/bus_state.h"
@@ -65,7 +65,7 @@ void EpochGrants::ask_for_epoch() {
                          .kept_epoch = self_->config_epoch,
                          .kept = slots_.of(*self_)->ranges()};
   if (!move_checks_.obstacle_to_claim(claim).empty()) return;
-  round_.emplace(static_cast<const Context&>(*this), claim, now() + timing_.repeat_period(kEpochRound));
+  round_.emplace(static_cast<const Context&>(*this), claim, now() + failures_->repeat_period(kEpochRound));
   for (const Node* n : *nodes_) {
     if (n != self_ && voters_.is_voter(*n)) links_->send_claim(*n, bus::ClaimBody::Step::kAskEpoch, claim);
   }

@@ -11,10 +11,10 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/queries/move_checks.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/roles/manual_failover.h"
@@ -140,7 +140,7 @@ void Reelection::run() {
   // The votes of this round block the claim, so the two take turns.
   if (move_checks_.is_moving() && now() - began_ > election_.deadline()) return try_later(2 * config_.node_timeout);
   if (now() < round_->ask_at()) return;
-  round_->ask_again_at(now() + timing_.repeat_period(kAskForReelectionAgain));
+  round_->ask_again_at(now() + failures_->repeat_period(kAskForReelectionAgain));
   for (const Node* n : *nodes_) {
     if (voters_.is_voter(*n) && n->version.knows_healing())
       links_->send_claim(*n, Step::kAskReelection, round_->subject());

@@ -3,10 +3,10 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/queries/copy.h"
-#include "node/cluster/queries/copy_age.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/proposal.h"
 #include "node/cluster/quorum/voters.h"
@@ -23,7 +23,7 @@ std::string Voting::reason_to_refuse(const Node& sender, const bus::Header& h) {
   const Node& primary = *sender.primary;
   if (&primary == self_ ? !force : (!primary.failed() && !force)) return "its master is up";
   if (h.own && !voters_.may_elect_for(primary, h.own->electorate_tag)) return "its master counts by another voter list";
-  if (h.own && copy_age_.has_served_within(primary, sender, std::chrono::seconds(h.own->needed_silence_s))) {
+  if (h.own && failures_->has_served_within(primary, sender, std::chrono::seconds(h.own->needed_silence_s))) {
     return "its master has served without it for longer than cluster-replica-validity-factor allows";
   }
   const Millis wait = config_.node_timeout * 2;

@@ -12,17 +12,18 @@
 #include "node/cluster/dispatch/requests.h"
 #include "node/cluster/dispatch/snapshot.h"
 #include "node/cluster/dispatch/step_check.h"
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/health/absence.h"
 #include "node/cluster/health/port_probes.h"
 #include "node/cluster/health/relief.h"
 #include "node/cluster/health/shard_wait.h"
 #include "node/cluster/health/state.h"
+#include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/peers/flat_bus.h"
-#include "node/cluster/peers/incarnation.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/generations.h"
@@ -106,7 +107,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
  }
 
  void Dispatcher::review() {
-   incarnations_.review_rejections();
+   incarnations_->review();
    restart_checks_.review();
    membership_->review();
    claims_.review();
@@ -129,7 +130,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
      reports_.first_step();
      leftovers_.withdraw_stale_proofs();
    }
-   presence_.notice_stand_still();
+   failures_->begin_step();
    files_->begin_step();
    std::visit(
        [&]<class Kind>(const Kind& e) {

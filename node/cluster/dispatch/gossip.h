@@ -13,8 +13,6 @@ class GossipIntake : Context {
   void on_extensions(const Node& sender, const bus::Extensions& x);
 
  private:
-  void learn_pong_time(const Node& node, const bus::Gossip& g);
-  void on_known(const Node& sender, const Node& node, const bus::Gossip& g);
 };
 
 }  // namespace guccho::cluster

@@ -8,7 +8,6 @@
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/peers/failure.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/quorum/acceptor.h"
@@ -132,12 +131,6 @@ Answer NodeRequests::handle(const request::BumpEpoch&) {
 Answer NodeRequests::handle(const request::SaveConfig&) {
   files_->must_save();
   return "OK";
-}
-
-Answer NodeRequests::handle(const request::CountFailureReports& r) {
-  const Node* n = nodes_->find(r.node);
-  if (n == nullptr) return refuse_unknown(r.node);
-  return std::to_string(suspicions_.count_failure_reports(*n));
 }
 
 Answer NodeRequests::handle(const request::AcceptLoss&) {

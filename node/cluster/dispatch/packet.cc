@@ -9,23 +9,19 @@
 #include "node/cluster/decisions/voting.h"
 #include "node/cluster/dispatch/claim_messages.h"
 #include "node/cluster/dispatch/gossip.h"
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/health/port_probes.h"
 #include "node/cluster/health/relief.h"
+#include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/peers/answers.h"
-#include "node/cluster/peers/failure.h"
 #include "node/cluster/peers/flat_bus.h"
-#include "node/cluster/peers/incarnation.h"
-#include "node/cluster/queries/copy_age.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/roster.h"
 #include "node/cluster/roles/shard_moves.h"
-#include "node/cluster/roles/twin_writes.h"
-#include "node/cluster/state/bus_state.h"
 #include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
@@ -56,8 +52,7 @@ bool has_forgotten_its_epoch(const Node& sender, const bus::Header& h) {
 
 // What every message of a known node says about it.
 void Packets::learn_from_header(const Node& sender, const bus::Header& h) {
-  if (h.cluster_ok && !h.primary) copy_age_.note_serving(sender);
-  sender.heard = now();
+  failures_->on_header(sender, h);
   membership_->on_header(sender, h);
   epochs_.observe_epochs(sender, h);
   if (&sender == self_->primary && (h.message_flags & bus::kMessagePaused) != 0)
@@ -81,25 +76,6 @@ void Packets::learn_successor(const Node& sender, const bus::Header& h) {
   ownership_.on_update({.config_epoch = h.config_epoch, .node = *h.primary, .slots = h.slots});
 }
 
-void Packets::measure_round_trip(const Node& n) {
-  if (!n.ping_sent || *n.ping_sent != n.last_ping) return;  // of a repeated PING we cannot tell which was answered
-  const Micros sample = now() - *n.ping_sent;
-  bus_.round_trip = bus_.round_trip.count() == 0 ? sample : (bus_.round_trip * 7 + sample) / 8;
-}
-
-void Packets::on_pong(const Node& n) {
-  measure_round_trip(n);
-  n.pong_received = now();
-  n.ping_sent.reset();
-  n.answered_here = true;
-  n.is_known_late = false;
-  n.only_sends_since.reset();
-  links_->offer_light_frames(n);
-  if (membership_->may_not_know_us(n)) nodes_->touch(n);
-  step_->changed(Urgency::kRefresh);
-  suspicions_.on_reachable(n);
-}
-
 void Packets::on_heartbeat(const MessageReceived& e) {
   const bus::Message& m = *e.message;
   const bus::Header& h = m.header;
@@ -108,7 +84,7 @@ void Packets::on_heartbeat(const MessageReceived& e) {
   if (!membership_->admits_heartbeat(e)) return;
   const Node* sender = nodes_->find(h.sender);
   if (sender != nullptr && (sender->in_handshake() || sender == self_)) sender = nullptr;
-  const bool is_first_answer = sender != nullptr && !sender->answered_here && h.type == MessageType::kPong;
+  const bool is_first_answer = sender != nullptr && !failures_->has_answered(*sender) && h.type == MessageType::kPong;
   if (sender != nullptr) {
     const bool is_rolled_back = has_forgotten_its_election(*sender, h);
     if (is_rolled_back || has_forgotten_its_epoch(*sender, h)) ownership_.send_update(*sender, *sender);
@@ -117,11 +93,13 @@ void Packets::on_heartbeat(const MessageReceived& e) {
     learn_from_header(*sender, h);
     if (h.type == MessageType::kPing) {
       membership_->on_ping(*sender, e);
-      answers_.on_ping_of_member(*sender, e.link);
+      failures_->on_ping(*sender, e.link);
     }
     if (h.type == MessageType::kPong && e.link == links_->link_of(*sender)) {
       on_pong_of_link(*sender, h);
-      on_pong(*sender);
+      links_->offer_light_frames(*sender);
+      if (membership_->may_not_know_us(*sender)) nodes_->touch(*sender);
+      failures_->on_pong(*sender);
     }
     if (!outdated) {
       ownership_.on_role_claim(*sender, h);
@@ -153,9 +131,9 @@ void Packets::on_heartbeat(const MessageReceived& e) {
 void Packets::on_health_note(const Node& sender, const HealthNote& note) {
   switch (note.kind) {
     case HealthNote::Kind::kLateAnswer:
-      return answers_.on_late_answer(note);
+      return failures_->on_late_answer(note);
     case HealthNote::Kind::kNoAnswer:
-      return answers_.on_no_answer(sender);
+      return failures_->on_no_answer(sender);
     case HealthNote::Kind::kStalls:
       return &sender == self_->primary ? reliefs_.offer(ReliefCause::kStalls) : void();
     case HealthNote::Kind::kPortFails:
@@ -166,8 +144,8 @@ void Packets::on_health_note(const Node& sender, const HealthNote& note) {
       return port_probes_.on_port_closed(sender, note);
     case HealthNote::Kind::kPortOpen:
       return port_probes_.on_port_open();
-    case HealthNote::Kind::kTwinWrote:
-      return twin_writes_.on_twin_wrote(note);
+    case HealthNote::Kind::kDuplicateWrote:
+      return incarnations_->on_duplicate_wrote(note);
   }
 }
 
@@ -178,8 +156,8 @@ void Packets::on_event(const MessageReceived& e) {
   step_->changed(Urgency::kRefresh);
   const Node* sender = nodes_->find(h.sender);
   const bool is_member = sender != nullptr && sender != self_ && !sender->in_handshake();
-  if (is_member && !incarnations_.admits_process(*sender, e)) return;
-  if (is_member && e.link != links_->link_of(*sender)) sender->heard_inbound = now();
+  if (is_member && !incarnations_->admits_process(*sender, e)) return;
+  if (is_member && e.link != links_->link_of(*sender)) failures_->note_inbound(*sender);
   if (is_heartbeat(h.type)) {
     on_heartbeat(e);
     return;
@@ -189,13 +167,11 @@ void Packets::on_event(const MessageReceived& e) {
     return;
   }
   if (h.type == MessageType::kAlive) {
-    if (sender->is_guccho()) sender->heard = now();
-    sender->only_sends_since.reset();
-    // The link is not to blame for a late answer. While it was replaced, this node could send no sign of life itself.
+    failures_->on_sign_of_life(*sender);
     links_->renew(*sender);
     return;
   }
-  if (e.link != links_->link_of(*sender)) answers_.on_inbound_message(*sender, e.link);
+  if (e.link != links_->link_of(*sender)) failures_->on_other_message(*sender, e.link);
   // An epoch without its slots would lend its weight to slots that the sender has given away. And a winner whose
   // announcement was lost would seem to have its new epoch as a replica, so that no news of its slots would count.
   const bool is_primary = sender->is_primary() || ((h.flags & bus::kFlagPrimary) != 0 && h.slots != nullptr);
@@ -205,7 +181,7 @@ void Packets::on_event(const MessageReceived& e) {
   learn_from_header(*sender, h);
   switch (h.type) {
     case MessageType::kFail:
-      suspicions_.on_fail_message(*sender, std::get<bus::FailBody>(e.message->body).failed);
+      failures_->on_fail_message(*sender, std::get<bus::FailBody>(e.message->body).failed);
       break;
     case MessageType::kFailoverAuthRequest:
       voting_.on_auth_request(*sender, *e.message);

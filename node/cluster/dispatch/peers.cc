@@ -3,17 +3,14 @@
 // tick reads one short array.
 #include "node/cluster/dispatch/peers.h"
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/peers/answers.h"
-#include "node/cluster/peers/failure.h"
 #include "node/cluster/queries/bus_timing.h"
 
 namespace guccho::cluster {
 namespace {
-
-constexpr Millis kTickPeriod{100};
 
 // The first instant after `t + d`: rules ask for more than a duration.
 Instant past(Instant t, Micros d) {
@@ -25,26 +22,17 @@ Instant past(Instant t, Micros d) {
 // No rule below can act on the node earlier, unless something happens to it: then it is touched. Too early does no
 // harm.
 Instant PeerTicks::next_look(const Node& n) {
-  const Micros timeout = timing_.peer_timeout();
-  const Micros half = timing_.peer_timeout() / 2;
+  const Micros half = failures_->timeout() / 2;
   Instant at = Instant::max();
   const auto by = [&at](Instant t) { at = std::min(at, t); };
-  if (timeout != config_.node_timeout) by(now() + config_.node_timeout / 2);  // the timeout may shrink again
   by(membership_->next_visit(n));
   by(links_->next_visit(n));
-  if (links_->is_open(n) && n.ping_sent) {
-    by(past(n.last_ping, half));
+  if (links_->is_open(n) && failures_->awaited_since(n)) {
+    by(past(failures_->last_ping_at(n), half));
   } else if (links_->is_open(n) && n.is_watched) {
-    by(n.pong_received ? past(timing_.ping_due_after(n, *n.pong_received), Micros(0)) : now());
+    by(failures_->answered_at(n) ? past(timing_.ping_due_after(n, *failures_->answered_at(n)), Micros(0)) : now());
   }
-  if (n.ping_sent && !n.pfail_now() && !n.has(bus::kFlagFail | bus::kFlagHandshake)) {
-    // The last tick before the timeout asks for a step at its very end.
-    const Instant timeout_at = past(std::max(*n.ping_sent, n.heard), timing_.silence_timeout(n));
-    const bool is_near = now() >= timeout_at - kTickPeriod;
-    if (is_near) step_->wake_at(timeout_at);
-    by(is_near ? timeout_at : timeout_at - kTickPeriod);
-  }
-  if (const std::optional<Instant> late_at = answers_.answer_late_at(n)) by(*late_at);
+  by(failures_->plan_next_visit(n));
   return at;
 }
 
@@ -58,10 +46,9 @@ void PeerTicks::tick() {
       return Instant::max();
     }
     // A primary that was not watched may have served until now (copy_age.cc).
-    if (!std::exchange(n.is_watched, timing_.is_watched(n)) && n.is_watched && n.heard_serving) n.heard_serving = now();
+    if (!std::exchange(n.is_watched, timing_.is_watched(n)) && n.is_watched) failures_->note_watched(n);
     links_->maintain(n);
-    answers_.spread_late_answer(n);
-    suspicions_.detect_failure(n);
+    failures_->visit(n);
     membership_->repeat_meet(n);
     heartbeats_.ping_if_due(n);
     return next_look(n);

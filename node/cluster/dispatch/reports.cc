@@ -3,12 +3,12 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/roles/manual_failover.h"
-#include "node/cluster/state/failure_detector.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/service_state.h"
@@ -65,7 +65,8 @@ void Reports::on_event(const LightMessages& e) {
   step_->stats.received[kShard] += e.shard_received;
   step_->changed(Urgency::kRefresh);
   for (const NodeId& id : e.silent) {
-    if (const Node* n = nodes_->find(id); n != nullptr && !n->is_watched && !n->ping_sent) heartbeats_.send_ping(*n);
+    if (const Node* n = nodes_->find(id); n != nullptr && !n->is_watched && !failures_->awaited_since(*n))
+      heartbeats_.send_ping(*n);
   }
 }
 
@@ -73,10 +74,7 @@ void Reports::first_step() {
   step_->started = now();
   service_.started_as_primary = self_->is_primary() && self_->owns_slots();
   slots_.note_start();
-  for (const Node* n : *nodes_) {
-    n->failed_before_start = n->failed();
-    if (n->failed()) failures_.mark_failed(*n);
-  }
+  failures_->start();
   if (self_->shard_id.is_null()) {
     const Node* primary = self_->primary;
     nodes_->set_shard_id(*self_,

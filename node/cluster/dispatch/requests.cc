@@ -2,6 +2,7 @@
 #include "node/cluster/dispatch/requests.h"
 
 #include "node/cluster/decisions/claims.h"
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/queries/fitness.h"
@@ -45,7 +46,8 @@ void Requests::on_event(const ClientRequest& e) {
         if constexpr (std::is_same_v<Asked, request::HandOver>) {
           return claims_.begin_hand_over(e.id, r.claim);
         } else {
-          return ask_handler(r, *membership_, node_requests_, slot_requests_, proof_requests_, whole_slots_, arrivals_);
+          return ask_handler(r, *membership_, *failures_, node_requests_, slot_requests_, proof_requests_, whole_slots_,
+                             arrivals_);
         }
       },
       e.request);

@@ -1,6 +1,7 @@
 // The state as workers and CLUSTER commands see it, and as nodes.conf stores it.
 #include "node/cluster/dispatch/snapshot.h"
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/digests.h"
@@ -38,8 +39,8 @@ NodeView Snapshots::node_view(const Node& n) {
     v.primary = n.primary->view_index;
     v.primary_id = n.primary->id;
   }
-  if (n.ping_sent) v.ping_sent = step_->to_wall(*n.ping_sent);
-  if (n.pong_received) v.pong_received = step_->to_wall(*n.pong_received);
+  if (failures_->awaited_since(n)) v.ping_sent = step_->to_wall(*failures_->awaited_since(n));
+  if (failures_->answered_at(n)) v.pong_received = step_->to_wall(*failures_->answered_at(n));
   return v;
 }
 

@@ -1,6 +1,7 @@
 // The invariants that span several parts. They are checked at the end of each step, before any of its effects.
 #include "node/cluster/dispatch/step_check.h"
 
+#include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/invariant.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/state/local_data.h"
@@ -20,7 +21,7 @@ void StepCheck::check(const Commitments& before) const {
   require(!commits || saves, "a vote, an epoch and a promotion are saved in their own step");
   require(!step_->view->cluster_ok || (data_.loaded && !data_.awaiting.active && !data_.restart.waits),
           "a node without its data serves nothing");
-  require(!step_->view->cluster_ok || !service_.twin.is_duplicate, "a second process with a node's ID serves nothing");
+  incarnations_->check();
   const MemberRule& rule = step_->view->member_rule;
   require(!rule.active || rule.closed || members_.opened || !self_->owns_slots(),
           "a primary acknowledges nothing before a majority has its roster");

@@ -13,7 +13,6 @@
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/tally.h"
 #include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/failure_detector.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/voter_register.h"
 
@@ -24,8 +23,6 @@ namespace {
 // partition, T within these bounds is enough for either.
 constexpr Millis kMinWait{500};
 constexpr Millis kMaxWait{5000};
-// A tick may be late by so much without meaning anything.
-constexpr Millis kLeastStandStill{200};
 
 }  // namespace
 
@@ -53,22 +50,6 @@ void Presence::on_event(const WasAbsent& e) {
   if (!stalls_.is_excessive(config_.node_timeout)) return;
   for (const Node* replica : self_->replicas)
     links_->send_note(*replica, {.kind = HealthNote::Kind::kStalls, .about = self_->id});
-}
-
-// What others sent meanwhile waits in our sockets, so the time does not count as their silence. Nor does what we
-// suspected before count any more: with the reports of others that wait there, too, and are as old, it would make a
-// node FAIL that came back long ago. It counts again once the node is silent for T, or refuses a connection.
-void Presence::notice_stand_still() {
-  const Micros gap = now() - std::exchange(last_step_, now()).value_or(now());
-  if (gap <= std::max(kLeastStandStill, config_.node_timeout / 2)) return;
-  service_.stand_still = {now() - gap, now()};
-  failures_.outdate_suspicions();
-  for (const Node* n : *nodes_) {
-    if (n->heard != Instant{}) n->heard = std::min(now(), n->heard + gap);
-    if (n->ping_sent) n->ping_sent = n->pfail() ? now() : std::min(now(), *n->ping_sent + gap);
-    n->only_sends_since.reset();
-    nodes_->touch(*n);
-  }
 }
 
 void Presence::check_presence() {

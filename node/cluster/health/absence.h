@@ -13,9 +13,6 @@ class Presence : Context {
   using Context::Context;
 
   void on_event(const WasAbsent& e);
-  // The first of a step. How long this process stood still is seen by the time since the step before, as ticks come ten
-  // times a second.
-  void notice_stand_still();
   void check_presence();
   void note_tick();
 
@@ -24,7 +21,6 @@ class Presence : Context {
 
   StallMeter stalls_;
   CurrentEpoch settled_epoch_;  // at the last tick that came in time: what we knew before we stood still
-  std::optional<Instant> last_step_;
   std::optional<Instant> last_tick_;
 };
 

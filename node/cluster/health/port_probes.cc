@@ -3,9 +3,9 @@
 // A probe only connects. The kernel answers that, so a primary that runs a long command keeps its role.
 #include "node/cluster/health/port_probes.h"
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/health/relief.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/service_state.h"
 
@@ -19,7 +19,7 @@ LinkId PortProbes::connect_to_port(const Node& node) {
 
 void PortProbes::begin_probe(const Node& primary, const Node& replica) {
   if (primary.address.ip.empty() || std::ranges::count(probes_, replica.id, &PortProbe::replica) != 0) return;
-  PortProbe probe{.primary = primary.id, .replica = replica.id, .until = now() + timing_.probe_timeout()};
+  PortProbe probe{.primary = primary.id, .replica = replica.id, .until = now() + failures_->probe_timeout()};
   probe.to_primary = connect_to_port(primary);
   probe.replica_answers = &replica == self_ || &replica == &primary;
   if (!probe.replica_answers) probe.to_replica = connect_to_port(replica);
@@ -45,7 +45,7 @@ void PortProbes::end_probe(const PortProbe& probe) {
 
 void PortProbes::ask_judges(const Node& primary) {
   if (now() < counts_until_) return;
-  counts_until_ = now() + timing_.probe_timeout() + config_.node_timeout / 2;
+  counts_until_ = now() + failures_->probe_timeout() + config_.node_timeout / 2;
   reporters_.clear();
   for (const Node* n : *nodes_) {
     if (n == &primary || !voters_.is_judge(*n)) continue;
@@ -55,8 +55,8 @@ void PortProbes::ask_judges(const Node& primary) {
 }
 
 bool PortProbes::is_serving_on_bus(const Node& node) const {
-  return &node != self_ && is_slot_owner(node) && links_->is_reachable(node) && node.heard_serving &&
-         now() - *node.heard_serving < 2 * timing_.peer_timeout();
+  return &node != self_ && is_slot_owner(node) && links_->is_reachable(node) &&
+         failures_->served_at(node) > now() - 2 * failures_->timeout();
 }
 
 void PortProbes::on_event(const PortFailed& e) {

@@ -3,6 +3,7 @@
 #include "node/cluster/health/relief.h"
 
 #include "node/cluster/decisions/failovers.h"
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/queries/copy_age.h"
 #include "node/cluster/queries/roster_checks.h"
@@ -46,7 +47,7 @@ bool Reliefs::is_fit_to_relieve(ReliefCause cause) const {
     case ReliefCause::kStalls:
       // On an overloaded machine or disk the two nodes would pass the role back and forth.
       return data_.replication.link_up && files_->disk_delay() == Millis(0) &&
-             now() >= service_.stand_still.until + kSteadyTime * config_.node_timeout;
+             now() >= failures_->resumed_at() + kSteadyTime * config_.node_timeout;
     case ReliefCause::kPortClosed:
       return data_.loaded && !data_.replication.diverged && !data_.replication.full_sync &&
              copy_age_.data_too_old() == nullptr;

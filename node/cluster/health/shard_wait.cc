@@ -1,6 +1,7 @@
 // Names the reason why this node's shard does not answer, for INFO and for the operator's condition Ready.
 #include "node/cluster/health/shard_wait.h"
 
+#include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/voters.h"
@@ -38,7 +39,7 @@ std::string_view ShardWaits::wait_of_replica() {
 
 void ShardWaits::review() {
   std::string_view reason = is_slot_owner(*self_) ? wait_of_primary() : wait_of_replica();
-  if (service_.twin.is_duplicate) reason = "DuplicateNodeId";
+  if (incarnations_->is_duplicate()) reason = "DuplicateNodeId";
   since_ = reason.empty() ? std::nullopt : std::optional(since_.value_or(now()));
   if (since_ && now() - *since_ < std::max(2 * config_.node_timeout, kLeastShownWait)) reason = {};
   if (std::exchange(service_.shard_waits, reason) != reason) step_->changed(Urgency::kRefresh);

@@ -3,7 +3,8 @@
 
 #include <fmt/core.h>
 
-#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/service_state.h"
@@ -28,7 +29,7 @@ DownReason Availability::judge() {
   // While nobody owned slots there was nothing to be replaced in: a cluster that is just formed serves at once.
   if (minority && voters_.census().has_voters) service_.minority_since = now();
   if (!data_.loaded) return DownReason::kLoading;
-  if (service_.twin.is_duplicate) return DownReason::kDuplicate;
+  if (incarnations_->is_duplicate()) return DownReason::kDuplicate;
   if (data_.awaiting.active) return DownReason::kAwaitingTakeover;
   if (data_.restart.waits) return DownReason::kAskingReplicas;
   if (config_.require_full_coverage && (slots_.assigned() < kSlotCount || voters_.census().slots_fail > 0))
@@ -64,7 +65,7 @@ void Availability::update() {
     step_->changed(Urgency::kNow);
   }
   const bool ok = reason == DownReason::kNone;
-  if (ok && is_slot_owner(*self_) && !service_.absence.active && !timing_.has_just_resumed())
+  if (ok && is_slot_owner(*self_) && !service_.absence.active && !failures_->has_just_resumed())
     service_.served_until = now();
   if (ok == service_.state_ok) return;
   service_.state_ok = ok;

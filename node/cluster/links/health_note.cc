@@ -21,7 +21,7 @@ bus::ModuleBody print_health_note(const HealthNote& note) {
 std::optional<HealthNote> parse_health_note(const bus::ModuleBody& body) {
   const std::string_view text = body.payload;
   const size_t space = text.find(' ');
-  const bool is_known = body.type != 0 && body.type <= std::to_underlying(HealthNote::Kind::kTwinWrote);
+  const bool is_known = body.type != 0 && body.type <= std::to_underlying(HealthNote::Kind::kDuplicateWrote);
   if (body.module_id != kHealthModule || !is_known || space == std::string_view::npos) return std::nullopt;
   const auto about = NodeId::parse(text.substr(0, space));
   uint32_t delay = 0;

@@ -1,12 +1,12 @@
 // Opens a link when it is missing, and replaces one that is stuck.
 #include "node/cluster/links/links.h"
 
+#include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/invariant.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/peers/failure.h"
 #include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/state/bus_state.h"
-#include "node/cluster/state/failure_detector.h"
 
 namespace guccho::cluster {
 namespace {
@@ -83,15 +83,15 @@ void Links::on_event(const LinkEstablished& e) {
   const Node* node = node_at(e.link);
   if (node == nullptr) return step_->act(CloseLink{e.link});
   Peer& peer = peers_[*node];
-  if (node->ping_sent >= peer.since) node->ping_sent.reset();
+  failures_->on_link_open(*node, peer.since);
   peer.state = State::kOpen;
   peer.since = now();
-  node->answered_on_link.reset();
+  incarnations_->on_link_open(*node);
   on_new_link(*node);
   nodes_->touch(*node);
   step_->changed(Urgency::kRefresh);
   membership_->greet(*node);
-  if (!node->ping_sent) node->ping_sent = now();
+  failures_->await_answer(*node);
 }
 
 // A long pause delays nothing, since a node that comes back connects by itself.
@@ -99,7 +99,7 @@ Micros Links::reconnect_pause(const Node& node) const {
   if (!bus_.is_flat || !node.failed()) return kMinReconnectPause;
   const Micros longest =
       std::max<Micros>(kMaxReconnectPause, kPausePerMember * (timing_.is_near(node) ? 0 : std::ssize(*nodes_)));
-  return std::clamp<Micros>(failures_.failed_for(node) / 4, kMinReconnectPause, longest);
+  return std::clamp<Micros>(failures_->failed_for(node) / 4, kMinReconnectPause, longest);
 }
 
 void Links::on_event(const LinkFailed& e) {
@@ -107,33 +107,34 @@ void Links::on_event(const LinkFailed& e) {
   if (node == nullptr) return;
   detach(*node);
   peers_[*node].connect_after = now() + reconnect_pause(*node);
-  if (!node->ping_sent) node->ping_sent = now();
-  if (e.refused) suspicions_.on_evidence_of_death(*node, "its port refuses connections");
+  failures_->await_answer(*node);
+  if (e.refused) failures_->on_evidence_of_death(*node, "its port refuses connections");
 }
 
 void Links::on_event(const LinkLost& e) {
   const Node* node = node_at(e.link);
   if (node == nullptr) return;
   detach(*node);
-  if (!node->ping_sent) node->ping_sent = now();
+  failures_->await_answer(*node);
   // If the process has ended, its kernel refuses this attempt at once.
   if (e.reset) open(*node);
 }
 
 // A node that has not answered for the node timeout may have moved, so some attempts go to its host name.
 Instant Links::hostname_due_at(const Node& node) const {
-  if (node.hostname.empty() || node.in_handshake() || !node.ping_sent) return Instant::max();
+  if (node.hostname.empty() || node.in_handshake() || !failures_->awaited_since(node)) return Instant::max();
   const Micros period = std::max(config_.node_timeout, kMinHostnamePeriod);
-  return std::max(*node.ping_sent + config_.node_timeout, peers_[node].hostname_tried_at + period);
+  return std::max(*failures_->awaited_since(node) + config_.node_timeout, peers_[node].hostname_tried_at + period);
 }
 
 // The connection to a silent peer may be broken. So a new one is tried after half of the timeout, before a suspicion.
 Instant Links::stuck_at(const Node& node) const {
-  if (!has_link(node) || (is_open(node) && !node.ping_sent)) return Instant::max();
-  const Millis timeout = timing_.peer_timeout();
+  if (!has_link(node) || (is_open(node) && !failures_->awaited_since(node))) return Instant::max();
+  const Millis timeout = failures_->timeout();
   const Instant old_enough = peers_[node].since + timeout;
   if (!is_open(node)) return just_after(old_enough);
-  const Instant overdue = std::min(*node.ping_sent + timeout, std::max(*node.ping_sent, node.heard) + timeout / 2);
+  const Instant overdue =
+      std::min(*failures_->awaited_since(node) + timeout, failures_->silent_since(node) + timeout / 2);
   return just_after(std::max(old_enough, overdue));
 }
 
@@ -149,9 +150,7 @@ void Links::maintain(const Node& node) {
     open(node);
   }
   // The failure detector also counts the time in which no attempt succeeds or can be made.
-  if (!is_open(node)) {
-    if (!node.ping_sent) node.ping_sent = now();
-  }
+  if (!is_open(node)) failures_->await_answer(node);
 }
 
 Instant Links::next_visit(const Node& node) const {

@@ -1,11 +1,11 @@
 // Stores what each node says about itself, and learns nodes and addresses from gossip.
 #include <fmt/core.h>
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/peers/failure.h"
 #include "node/cluster/state/local_data.h"
 
 namespace guccho::cluster {
@@ -162,7 +162,7 @@ void Membership::on_stranger_at_address(const Node& node, const NodeId& stranger
   files_->save_later();
   step_->changed(Urgency::kTick);
   // Without the suspicion, peers would keep telling each other the old address.
-  suspicions_.on_evidence_of_death(node, "another node answers at its address");
+  failures_->on_evidence_of_death(node, "another node answers at its address");
 }
 
 }  // namespace guccho::cluster

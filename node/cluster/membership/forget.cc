@@ -2,12 +2,12 @@
 #include <fmt/core.h>
 
 #include "node/cluster/decisions/list_adoption.h"
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/failure_detector.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/slot_owners.h"
 
@@ -29,7 +29,7 @@ void Membership::remove(const Node& node) {
   for (auto* by_slot : {&moves_.migrating, &moves_.importing}) {
     std::erase_if(*by_slot, [&](const auto& m) { return m.second == node.id; });
   }
-  failures_.forget(node);
+  failures_->forget(node);
   nodes_->remove(node);
 }
 

@@ -1,7 +1,9 @@
 // How two nodes meet. An address can pass to another node, so a handshake checks the ID of the node that answers.
 #include <fmt/core.h>
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/invariant.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/ip_address.h"
@@ -117,8 +119,7 @@ void Membership::complete_handshake(const Node& node, const bus::Header& h) {
   const auto role = static_cast<uint16_t>(h.flags & (bus::kFlagPrimary | bus::kFlagReplica));
   nodes_->change_flags(node, bus::kFlagHandshake | bus::kFlagMeet, role != 0 ? role : uint16_t{bus::kFlagPrimary});
   peers_[node] = {.state = Met{now()}, .met_at = now()};
-  node.incarnation = h.own ? h.own->incarnation : 0;
-  node.answered_on_link = now();
+  incarnations_->on_handshake(node, h);
   bans_.erase(h.sender);
   files_->save_later();
   step_->changed(Urgency::kTick);
@@ -144,7 +145,7 @@ void Membership::on_digests(const Node& sender) {
 // A peer that has given up its side of the handshake would treat this node as a stranger for ever.
 void Membership::repeat_meet(const Node& node) {
   auto* met = std::get_if<Met>(&peers_[node].state);
-  if (met == nullptr || !links_->is_open(node) || node.ping_sent) return;
+  if (met == nullptr || !links_->is_open(node) || failures_->awaited_since(node)) return;
   if (peers_[node].forgot_us_until > now()) return;  // A MEET would undo its FORGET.
   if (now() - met->last_meet_at < handshake_timeout()) return;
   met->last_meet_at = now();
@@ -164,7 +165,7 @@ Instant Membership::next_visit(const Node& node) const {
   if (const auto* handshake = std::get_if<Handshake>(&peers_[node].state))
     return just_after(handshake->since + handshake_timeout());
   const auto* met = std::get_if<Met>(&peers_[node].state);
-  const bool repeats = met != nullptr && links_->is_open(node) && !node.ping_sent && node.is_watched;
+  const bool repeats = met != nullptr && links_->is_open(node) && !failures_->awaited_since(node) && node.is_watched;
   return repeats ? met->last_meet_at + handshake_timeout() : Instant::max();
 }
 

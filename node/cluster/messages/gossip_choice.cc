@@ -1,10 +1,10 @@
 // Which nodes a heartbeat tells of.
 #include "node/cluster/messages/gossip_choice.h"
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/bus_state.h"
-#include "node/cluster/state/failure_detector.h"
 
 namespace guccho::cluster {
 namespace {
@@ -23,10 +23,10 @@ uint32_t GossipChoice::to_seconds(const std::optional<Instant>& t) const {
 }
 
 bus::Gossip GossipChoice::gossip_about(const Node& n) const {
-  const uint16_t hidden = n.pfail_now() ? 0 : bus::kFlagPfail;
+  const uint16_t hidden = failures_->is_openly_suspected(n) ? 0 : bus::kFlagPfail;
   return {.id = n.id,
-          .ping_sent_s = to_seconds(n.ping_sent),
-          .pong_received_s = to_seconds(n.pong_received),
+          .ping_sent_s = to_seconds(failures_->awaited_since(n)),
+          .pong_received_s = to_seconds(failures_->answered_at(n)),
           .ip = n.address.ip,
           .port = n.address.port,
           .bus_port = n.address.bus_port,
@@ -63,7 +63,7 @@ void GossipChoice::add_random_nodes(const Node* to, std::vector<bus::Gossip>& go
 void GossipChoice::add_suspects(const Node* to, std::vector<bus::Gossip>& gossip) {
   const bool is_flat = bus_.is_flat && to != nullptr;
   size_t questions = 0;
-  for (size_t i = 0; failures_.suspects() > 0 && i < nodes_->size(); ++i) {
+  for (size_t i = 0; failures_->suspects() > 0 && i < nodes_->size(); ++i) {
     const Node& n = *(*nodes_)[i];
     if (!n.pfail()) continue;
     const bool is_told = !is_flat || are_of_one_shard(n, *to) ||

@@ -1,6 +1,7 @@
 // Heartbeats on their way out: what a message says about us, and when one is sent.
 #include "node/cluster/messages/heartbeat.h"
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/digests.h"
@@ -67,11 +68,7 @@ void Heartbeats::send_heartbeat(LinkId link, MessageType type, const Node* to, b
   links_->send(link, std::move(m));
   if (to == nullptr || link != links_->link_of(*to) || type == MessageType::kPong) return;
   ++to->pings_sent;
-  if (type != MessageType::kPing) return;
-  to->last_ping = now();
-  if (to->ping_sent) return;
-  to->ping_sent = now();
-  nodes_->touch(*to);
+  if (type == MessageType::kPing) failures_->note_ping(*to);
 }
 
 void Heartbeats::send_heartbeat(LinkId link, MessageType type, const Node* to) {
@@ -113,10 +110,10 @@ void Heartbeats::broadcast_pong() {
 
 void Heartbeats::ping_if_due(const Node& n) {
   if (n.in_handshake() || !links_->is_open(n)) return;
-  const Millis half = timing_.peer_timeout() / 2;
+  const Millis half = failures_->timeout() / 2;
   // An unanswered PING is repeated: its answer may have been lost with an earlier connection.
-  const bool is_stale = !n.pong_received || now() > timing_.ping_due_after(n, *n.pong_received);
-  const bool due = n.ping_sent ? now() - n.last_ping > half : n.is_watched && is_stale;
+  const bool is_stale = !failures_->answered_at(n) || now() > timing_.ping_due_after(n, *failures_->answered_at(n));
+  const bool due = failures_->awaited_since(n) ? now() - failures_->last_ping_at(n) > half : n.is_watched && is_stale;
   if (due) send_ping(n);
 }
 
@@ -126,8 +123,8 @@ void Heartbeats::ping_at_random() {
   const Node* oldest = nullptr;
   for (int i = 0; i < kRandomPeers; ++i) {
     const Node* n = (*nodes_)[step_->rng.below(nodes_->size())];
-    if (n == self_ || n->in_handshake() || !links_->is_open(*n) || n->ping_sent) continue;
-    if (oldest == nullptr || n->pong_received < oldest->pong_received) oldest = n;
+    if (n == self_ || n->in_handshake() || !links_->is_open(*n) || failures_->awaited_since(*n)) continue;
+    if (oldest == nullptr || failures_->answered_at(*n) < failures_->answered_at(*oldest)) oldest = n;
   }
   if (oldest == nullptr) return;
   std::vector<bus::Gossip> gossip = gossip_choice_.choose(oldest);

@@ -2,6 +2,7 @@
 // own facts change, and digests show whether it has missed such news. See docs/internals/flat-bus.md.
 #include "node/cluster/peers/flat_bus.h"
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/digests.h"
@@ -36,7 +37,7 @@ bool FlatBus::has_unusual_work() {
   const bool doubts_voters = electorate_.unsure() || lacks_voters || is_joining || !acceptor_.votes().empty();
   // After each move, some nodes hear the old owner a moment before the new one.
   const bool misses_owner = std::ranges::any_of(
-      slots_.unclaimed(), [&](const auto& slot) { return now() - slot.second.since > timing_.peer_timeout(); });
+      slots_.unclaimed(), [&](const auto& slot) { return now() - slot.second.since > failures_->timeout(); });
   return moves_slots || doubts_voters || !data_.loaded || data_.awaiting.active || misses_owner || !m.spare.empty();
 }
 
@@ -44,10 +45,10 @@ bool FlatBus::has_unusual_work() {
 void FlatBus::sweep() {
   if (now() < next_sweep_) return;
   next_sweep_ =
-      now() + std::max({2 * config_.node_timeout, timing_.peer_timeout() / 2, kTimePerSweptNode * std::ssize(*nodes_)});
+      now() + std::max({2 * config_.node_timeout, failures_->timeout() / 2, kTimePerSweptNode * std::ssize(*nodes_)});
   step_->log(LogLevel::kVerbose, "This node may have missed news: asking all nodes.");
   for (const Node* n : *nodes_) {
-    if (n != self_ && !n->is_watched && !n->ping_sent) heartbeats_.send_ping(*n);
+    if (n != self_ && !n->is_watched && !failures_->awaited_since(*n)) heartbeats_.send_ping(*n);
   }
 }
 
@@ -55,7 +56,7 @@ void FlatBus::sweep() {
 void FlatBus::compare_state(const Node& voter) {
   if (!voter.digests || voter.digests->state == bus_.digests.state) return voter.differs_since.reset();
   if (!voter.differs_since) voter.differs_since = now();
-  if (now() - *voter.differs_since > timing_.peer_timeout() + config_.view_refresh + nodes_->pace()) sweep();
+  if (now() - *voter.differs_since > failures_->timeout() + config_.view_refresh + nodes_->pace()) sweep();
 }
 
 bool FlatBus::has_formed() {
@@ -90,7 +91,8 @@ void FlatBus::on_flat_heartbeat(const Node& sender, const bus::Message& m) {
   if (told) membership_->on_digests(sender);
   links_->end_pause(sender);
   // The sender checks its link to this node, and the link in the other direction may share that one's fate.
-  const bool is_unchecked = !sender.ping_sent && now() - sender.last_ping > timing_.peer_timeout();
+  const bool is_unchecked =
+      !failures_->awaited_since(sender) && now() - failures_->last_ping_at(sender) > failures_->timeout();
   if (m.header.type == bus::MessageType::kPing && !sender.is_watched && is_unchecked) heartbeats_.send_ping(sender);
   voters_.is_voter(sender) ? compare_state(sender) : sender.differs_since.reset();
 }

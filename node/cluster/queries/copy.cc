@@ -3,12 +3,13 @@
 // The timeline histories decide. The data generations and shard IDs below them are for copies of an unknown root.
 #include "node/cluster/queries/copy.h"
 
+#include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/move_checks.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/node_facts.h"
-#include "node/cluster/state/service_state.h"
 #include "node/timelines/comparison.h"
 
 namespace guccho::cluster {
@@ -75,8 +76,8 @@ bool Copies::receives_copy() const {
 // FAIL outlasts a primary's return by twice the node timeout. Meanwhile the primary feeds us or asks us to take over.
 bool Copies::primary_is_back_with_more() const {
   const Node& primary = *self_->primary;
-  const bool answers =
-      links_->is_open(primary) && primary.answered_here && now() - primary.heard < config_.node_timeout;
+  const bool answers = links_->is_open(primary) && failures_->has_answered(primary) &&
+                       now() - failures_->heard_at(primary) < config_.node_timeout;
   if (!answers || data_.replication.link_up) return false;
   return data_.held_partial || (!primary.generation.awaiting_takeover && rank_copies(primary, *self_) > 0);
 }
@@ -107,7 +108,7 @@ std::optional<bus::Witness> Copies::witness_for(const Node& candidate) const {
 
 bool Copies::has_settled_data() const {
   return self_->is_primary() && data_.loaded && !data_.awaiting.active && !data_.restart.waits &&
-         !service_.twin.is_duplicate;
+         !incarnations_->is_duplicate();
 }
 
 bus::HistoryInfo Copies::history_info_for(const Node& receiver) const {

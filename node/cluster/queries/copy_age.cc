@@ -4,8 +4,8 @@
 // election has heard it. The candidate says for how long the primary must have been silent, and each voter checks that.
 #include "node/cluster/queries/copy_age.h"
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/service_state.h"
@@ -15,7 +15,6 @@ namespace {
 
 // repl-ping-replica-period, which voters of Redis assume when they judge how old data may be.
 constexpr Millis kReplicationPing{10000};
-constexpr Millis kLateBurst{100};
 
 }  // namespace
 
@@ -40,27 +39,10 @@ std::optional<Instant> CopyAge::last_in_sync() const {
   return data_.replication.down_since ? data_.replication.down_since : data_.linked_until;
 }
 
-void CopyAge::note_serving(const Node& primary) const {
-  // A network that heals delivers old messages, even those of a dead sender. A primary that serves soon sends more.
-  if (primary.heard != Instant{} && now() - primary.heard > 2 * config_.node_timeout) {
-    primary.late_until = now() + kLateBurst;
-    if (!primary.heard_serving) primary.heard_serving = primary.heard;  // this is the news of its election
-  }
-  if (now() < primary.late_until) return;
-  // Just after a stand-still, a message may have waited in its socket for all that time.
-  primary.heard_serving = timing_.has_just_resumed() ? service_.stand_still.from : now();
-}
-
 std::chrono::seconds CopyAge::needed_silence() const {
   const std::optional<Instant> since = last_in_sync();
   if (config_.replica_validity_factor == 0 || !since) return {};
   return std::chrono::ceil<std::chrono::seconds>(std::max(now() - *since - allowed_age(), Micros(0)));
-}
-
-bool CopyAge::has_served_within(const Node& primary, const Node& replica, Micros time) const {
-  if (primary.heard_serving) return now() - *primary.heard_serving < time;
-  // A restarted voter has only its nodes.conf, which shows whether the primary went on without the replica.
-  return replica.failed_before_start && now() - *step_->started < time;
 }
 
 // A replica that was restarted (or attached) while its primary was down has not been in sync since. Without what it
@@ -80,7 +62,7 @@ const char* CopyAge::data_too_old() const {
     return "DataAgeUnknown: restarted with data from disk while the primary was down: what it acknowledged meanwhile "
            "is not known. cluster-replica-validity-factor 0 or CLUSTER FAILOVER FORCE accepts that";
   }
-  if (has_served_within(*self_->primary, *self_, needed_silence())) {
+  if (failures_->has_served_within(*self_->primary, *self_, needed_silence())) {
     return "CopyTooOld: disconnected from the primary for longer than cluster-replica-validity-factor allows";
   }
   return nullptr;

@@ -11,11 +11,8 @@ class CopyAge : Context {
  public:
   using Context::Context;
 
-  // Call it before Node::heard is updated.
-  void note_serving(const Node& primary) const;
   // This replica's copy is too old if its primary has served within this time. Zero for a fresh copy.
   std::chrono::seconds needed_silence() const;
-  bool has_served_within(const Node& primary, const Node& replica, Micros time) const;
   // Returns the reason for the log, or null if this replica may stand.
   const char* data_too_old() const;
 

@@ -2,6 +2,7 @@
 // us. How the list comes about is in electorate.cc.
 #include "node/cluster/quorum/voters.h"
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/state/service_state.h"
@@ -152,7 +153,8 @@ void Voters::count_reach() const {
   Tally steady = tally();
   const bool by_list = votes_by_list();
   for (const Node* n : *nodes_) {
-    if (n->has(kUnreachable) || n->lacks_our_answer || !is_voter(*n) || (by_list && n == self_ && electorate_.unsure()))
+    if (n->has(kUnreachable) || failures_->lacks_our_answer(*n) || !is_voter(*n) ||
+        (by_list && n == self_ && electorate_.unsure()))
       continue;
     heard.add(*n);
     if (by_list && is_steady_voter(*n)) steady.add(*n);

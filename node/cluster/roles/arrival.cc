@@ -5,11 +5,11 @@
 #include <fmt/core.h>
 
 #include "node/cluster/claim_text.h"
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/roles/leftovers.h"
@@ -55,7 +55,7 @@ bus::Claim Arrivals::query_of() const {
 
 void Arrivals::ask_for_outcome() {
   if (now() >= moves_.arrival.query_at) {
-    moves_.arrival.query_at = now() + timing_.repeat_period(kQueryPeriod);
+    moves_.arrival.query_at = now() + failures_->repeat_period(kQueryPeriod);
     if (moves_.arrival.query == 0) moves_.arrival.query = step_->rng.next() | 1U;
     const bus::Claim query = query_of();
     for (const Node* n : *nodes_) {
@@ -103,7 +103,7 @@ Answer Arrivals::handle(const request::OfferClaim& r) {
   uint64_t newest = acceptor_.current_epoch().value;
   for (const Node* n : *nodes_) newest = std::max(newest, n->config_epoch.value);
   acceptor_.observe_epoch(CurrentEpoch(newest + 1));
-  moves_.arrival = {.offered = true, .query = 0, .query_at = now() + timing_.repeat_period(kQueryPeriod)};
+  moves_.arrival = {.offered = true, .query = 0, .query_at = now() + failures_->repeat_period(kQueryPeriod)};
   step_->changes.note_topology();
   step_->changed(Urgency::kNow);
   const auto kept = slots_.of(*self_);

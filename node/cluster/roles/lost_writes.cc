@@ -7,6 +7,7 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/copy.h"
@@ -33,7 +34,7 @@ int64_t LostWrites::bytes_missed_while_cut_off(const PrimarySighting& sighting) 
   const int64_t missed = timelines::bytes_only_in(sighting.history, data_.history);
   if (missed == 0 || !has_last_timeline_of(sighting.history, data_.history)) return missed;
   if (data_.linked_until && sighting.at - *data_.linked_until < kHeartbeatInFlight) return 0;
-  const bool was_heard_here = sighting.at - self_->primary->heard < config_.node_timeout;
+  const bool was_heard_here = sighting.at - failures_->heard_at(*self_->primary) < config_.node_timeout;
   if (data_.replication.link_up && was_heard_here && now() - sighting.at < kOldestReport) return 0;
   return missed;
 }

@@ -5,12 +5,12 @@
 // - It acknowledges nothing until a majority has its first roster. That ends the rosters of its predecessor.
 #include "node/cluster/roles/members.h"
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/health_note.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/tally.h"
 #include "node/cluster/quorum/voters.h"
@@ -92,11 +92,11 @@ bool InSyncReplicas::reaches_majority() {
 bool InSyncReplicas::voters_get_through() {
   Tally heard = voters_.tally();
   for (const Node* n : *nodes_) {
-    if (n == self_ || now() - n->heard_inbound < config_.node_timeout / 2) heard.add(*n);
+    if (n == self_ || now() - failures_->heard_inbound_at(*n) < config_.node_timeout / 2) heard.add(*n);
   }
   if (heard.is_majority()) return true;
   if (now() < members_.query_at) return false;
-  members_.query_at = now() + timing_.repeat_period(kMarkPeriod);
+  members_.query_at = now() + failures_->repeat_period(kMarkPeriod);
   for (const Node* n : *nodes_) {
     if (voters_.is_voter(*n)) links_->send_claim(*n, bus::ClaimBody::Step::kQuery);
   }
@@ -120,7 +120,7 @@ bool InSyncReplicas::ask_judges_about_port() {
 // stays until a judge has reached the port, or until the time for a takeover is over.
 bool InSyncReplicas::has_checked_port() {
   std::optional<Instant>& until = members_.port_check_until;
-  if (!until) until = now() + (ask_judges_about_port() ? timing_.probe_timeout() + config_.node_timeout : Millis(0));
+  if (!until) until = now() + (ask_judges_about_port() ? failures_->probe_timeout() + config_.node_timeout : Millis(0));
   return now() >= *until;
 }
 

@@ -2,6 +2,7 @@
 // has neither heard of the move nor logged its epoch, has probably returned from a snapshot of its volume.
 #include "node/cluster/roles/outdated_copy.h"
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/state/local_data.h"
@@ -29,7 +30,7 @@ void OutdatedCopy::review() {
   const Node* primary = self_->primary;
   if (!own_.outdated || primary == nullptr || !data_.loaded) return;
   const bool has_caught_up =
-      data_.replication.link_up && primary->answered_here && data_.replication.offset >= primary->offset;
+      data_.replication.link_up && failures_->has_answered(*primary) && data_.replication.offset >= primary->offset;
   if (has_caught_up || data_.history.epoch >= *own_.outdated) end();
 }
 

@@ -3,6 +3,7 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/persisted.h"
@@ -170,7 +171,7 @@ bool Ownership::has_silent_primary() const {
   return std::ranges::any_of(*nodes_, [&](const Node* n) {
     return n != self_ && n->is_primary() && !n->in_handshake() &&
            (!links_->is_open(*n) || n->has(bus::kFlagPfail | bus::kFlagFail) ||
-            now() - n->heard > config_.node_timeout);
+            now() - failures_->heard_at(*n) > config_.node_timeout);
   });
 }
 

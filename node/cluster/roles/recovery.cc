@@ -10,7 +10,9 @@
 
 #include <tuple>
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/persisted.h"
@@ -110,7 +112,7 @@ bool Recovery::holds_more(const Node& r) const {
 Recovery::Holders Recovery::look_for_holders() {
   Holders h;
   for (const Node* n : *nodes_) {
-    const bool redis = n->answered_here && !n->is_guccho();
+    const bool redis = failures_->has_answered(*n) && !n->is_guccho();
     if (n == self_ || n->in_handshake() || (redis && n->primary != self_)) continue;
     if (!n->generation_heard) {
       h.unheard = true;
@@ -276,8 +278,8 @@ void Recovery::await_better_copy(const TimelineHistory& files) {
 
 void Recovery::tick() {
   AwaitingTakeover& a = data_.awaiting;
-  if (service_.twin.is_duplicate) a.since = now();  // the replicas answer another process
-  if (!a.active || service_.twin.is_duplicate || turn_to_members()) return;
+  if (incarnations_->is_duplicate()) a.since = now();  // the replicas answer another process
+  if (!a.active || incarnations_->is_duplicate() || turn_to_members()) return;
   const Holders holders = look_for_holders();
   if (holders.best != nullptr) {
     if (!a.first_holder_heard) a.first_holder_heard = now();

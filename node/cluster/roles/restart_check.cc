@@ -4,7 +4,9 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/quorum/acceptor.h"
@@ -51,7 +53,7 @@ bool RestartChecks::beats_files(const Node& replica) const {
 // The first heartbeat of a process has no history, since it does not know yet what its peer runs.
 bool RestartChecks::is_about_to_answer(const Node& replica) const {
   return replica.version.knows_histories() && replica.told_at == Instant() &&
-         now() - replica.heard < config_.node_timeout;
+         now() - failures_->heard_at(replica) < config_.node_timeout;
 }
 
 // The replica was silent at the start. Its full sync sets the missing writes aside.
@@ -139,7 +141,7 @@ void RestartChecks::review() {
     data_.restart = {};
     return;
   }
-  if (service_.twin.is_duplicate) data_.restart.since = now();
+  if (incarnations_->is_duplicate()) data_.restart.since = now();
   const Instant deadline = data_.restart.since + config_.node_timeout;
   bool waits = false;
   for (const Node* replica : self_->replicas) {
@@ -148,7 +150,7 @@ void RestartChecks::review() {
     } else if (!beats_files(*replica)) {
       waits |= !has_answered(*replica) && (now() < deadline || is_about_to_answer(*replica));
     } else if (replica->told.is_loading) {
-      waits |= now() - replica->heard < config_.node_timeout;
+      waits |= now() - failures_->heard_at(*replica) < config_.node_timeout;
     } else {
       set_waiting(false);
       step_->log(LogLevel::kWarning,

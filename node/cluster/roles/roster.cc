@@ -6,9 +6,9 @@
 // ledger, by which new voters learn them too.
 #include "node/cluster/roles/roster.h"
 
+#include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/quorum/voters.h"
 
@@ -88,7 +88,7 @@ void Rosters::pursue_roster() {
   confirmed_ = confirmed_ || round.is_won(may_confirm(*self_, *roster));
   if (!confirmed_ && self_->owns_slots()) step_->wake_at(std::max(round.ask_at(), now() + Millis(10)));
   if (now() < round.ask_at()) return;
-  round.ask_again_at(now() + timing_.repeat_period(kAskForRosterAgain));
+  round.ask_again_at(now() + failures_->repeat_period(kAskForRosterAgain));
   for (const Node* n : *nodes_) {
     if (n == self_ || !n->version.knows_claims() || (!voters_.is_voter(*n) && n->primary != self_)) continue;
     // A voter that has answered may have news that make its answer count.

@@ -13,8 +13,7 @@ struct BusState {
   bool is_quiet = false;  // this node has no work for which it must hear all others
   bus::Digests digests;
   uint64_t announced = 0;                // a digest of this node's own facts, when it last told them to all
-  std::optional<Instant> forming_until;  // see peer_timeout()
-  Micros round_trip{0};                  // smoothed over all peers; 0: not measured
+  std::optional<Instant> forming_until;  // see failures_->timeout()
 };
 
 }  // namespace guccho::cluster

@@ -7,7 +7,6 @@
 #include "node/cluster/config.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/state/bus_state.h"
-#include "node/cluster/state/failure_detector.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/service_state.h"
@@ -26,7 +25,6 @@ struct CoreState {
   NodeTable nodes;
   const Node* self = &nodes.self();
   SlotOwners slots{step.now, step.changes, nodes};
-  FailureDetector failures{step.now, nodes};
   OwnRecords own;
   VoterRegister electorate;
   ListState lists;

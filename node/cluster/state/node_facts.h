@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "node/cluster/common/node.h"
+#include "node/cluster/events.h"
 
 namespace guccho::cluster {
 

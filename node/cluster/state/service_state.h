@@ -50,14 +50,6 @@ struct MemberState {
   std::vector<NodeId> confirmed_members;
 };
 
-// Whether peers know another process under this node's ID (incarnation.cc).
-struct TwinState {
-  bool has_rejections = false;
-  bool is_duplicate = false;
-  Instant since{};
-  bool was_logged = false;
-};
-
 // Back after not running for a while (absence.cc).
 struct Absence {
   bool active = false;
@@ -65,12 +57,6 @@ struct Absence {
   Instant since{};           // the return
   CurrentEpoch epoch;        // what we knew then
   bool long_enough = false;  // for others to have replaced us
-};
-
-// The last time that this process did not run (absence.cc).
-struct StandStill {
-  Instant from{};
-  Instant until = Instant::min();
 };
 
 struct ServiceState {
@@ -82,9 +68,7 @@ struct ServiceState {
   bool alone_by_order = false;            // an administrator said that nobody else holds what we lost
   std::optional<Instant> minority_since;  // last time we could not reach a majority
   std::optional<Instant> served_until;    // the last time that this process served slots
-  TwinState twin;
   Absence absence;
-  StandStill stand_still;
 };
 
 }  // namespace guccho::cluster

@@ -1,0 +1,178 @@
+// Keeps track of each peer's messages and answers.
+//
+// The first node that misses a primary's answer makes all judges ask at once, so their timeouts end together. A peer
+// that sends messages but answers no PING is suspected too.
+#include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/bus_state.h"
+
+namespace guccho::cluster {
+namespace {
+
+// An answer is late after 1/20 of the node timeout, and after at least four round trips.
+constexpr int kLateShare = 20;
+constexpr int kLateRoundTrips = 4;
+// A judge believes a reported delay up to 1/8 of the node timeout.
+constexpr int kBelievedShare = 8;
+constexpr Millis kClockSlack{500};  // as in Redis
+constexpr Millis kStaleBurst{100};
+constexpr Millis kTickPeriod{100};
+
+}  // namespace
+
+void FailureDetector::await_answer(const Node& peer) {
+  if (!awaited_since(peer)) peers_[peer].awaited_since = now();
+}
+
+void FailureDetector::note_ping(const Node& peer) {
+  peers_[peer].last_ping_at = now();
+  if (!awaited_since(peer)) nodes_->touch(peer);
+  await_answer(peer);
+}
+
+// The wait goes on if it began before this attempt. Otherwise it begins anew with the link's first PING.
+void FailureDetector::on_link_open(const Node& peer, Instant attempt_began) {
+  if (awaited_since(peer) >= attempt_began) peers_[peer].awaited_since.reset();
+}
+
+// A primary may have served for all the time in which this node did not watch it.
+void FailureDetector::note_watched(const Node& peer) {
+  if (served_at(peer)) peers_[peer].served_at = now();
+}
+
+void FailureDetector::note_serving(const Node& primary) {
+  Peer& peer = peers_[primary];
+  // A network that heals delivers old messages, even those of a dead sender. A living primary soon sends more.
+  if (peer.heard_at != Instant{} && now() - peer.heard_at > 2 * config_.node_timeout) {
+    peer.stale_until = now() + kStaleBurst;
+    if (!peer.served_at) peer.served_at = peer.heard_at;  // It was elected at some time during its silence.
+  }
+  if (now() < peer.stale_until) return;
+  // The message may have waited in its socket while this process was suspended.
+  peer.served_at = has_just_resumed() ? suspended_at_ : now();
+}
+
+bool FailureDetector::has_served_within(const Node& primary, const Node& replica, Micros time) const {
+  if (served_at(primary)) return now() - *served_at(primary) < time;
+  // A restarted voter has only its nodes.conf. If that lists the replica as failed, the primary went on without it.
+  return peers_[replica].failed_before_start && now() - *step_->started < time;
+}
+
+void FailureDetector::on_header(const Node& sender, const bus::Header& h) {
+  if (h.cluster_ok && !h.primary) note_serving(sender);
+  note_heard(sender);
+}
+
+void FailureDetector::on_pong(const Node& sender) {
+  Peer& peer = peers_[sender];
+  // After a repeated PING, it is unknown which one was answered.
+  if (peer.awaited_since == peer.last_ping_at) {
+    const Micros sample = now() - peer.last_ping_at;
+    round_trip_ = round_trip_.count() == 0 ? sample : (round_trip_ * 7 + sample) / 8;
+  }
+  peer.answered_at = now();
+  peer.awaited_since.reset();
+  peer.has_answered = true;
+  peer.is_known_late = false;
+  peer.only_sends_since.reset();
+  step_->changed(Urgency::kRefresh);
+  trust_again(sender);
+}
+
+// If the peer has recently answered another node, this node can put its own PING off.
+void FailureDetector::learn_answer_time(const Node& peer, const bus::Gossip& entry) {
+  Peer& known = peers_[peer];
+  const UnixMillis wall{std::chrono::seconds(entry.pong_received_s)};
+  if (known.awaited_since || !known.reports.empty() || wall > step_->wall + kClockSlack) return;
+  const Instant at = now() - std::min(step_->wall - wall, Millis{std::chrono::hours(24)});
+  if (at > known.answered_at) known.answered_at = std::min(at, now());
+}
+
+void FailureDetector::on_sign_of_life(const Node& sender) {
+  if (sender.is_guccho()) note_heard(sender);
+  peers_[sender].only_sends_since.reset();
+}
+
+// The timeout still runs from the peer's last message to this node, if that is later.
+void FailureDetector::ask_now(const Node& peer, Micros delay) {
+  if (!peer.is_peer() || !links_->is_open(peer)) return;
+  if (!awaited_since(peer)) heartbeats_.send_ping(peer);
+  const Instant since = now() - std::min<Micros>(delay, config_.node_timeout / kBelievedShare);
+  peers_[peer].awaited_since = std::min(awaited_since(peer).value_or(since), since);
+  peers_[peer].is_known_late = true;
+  nodes_->touch(peer);
+}
+
+Instant FailureDetector::answer_late_at(const Node& peer) const {
+  const bool is_exempt = peers_[peer].is_known_late || peer.has(kUnreachable | bus::kFlagHandshake);
+  if (!awaited_since(peer) || !has_answered(peer) || is_exempt || timeout() != config_.node_timeout)
+    return Instant::max();
+  return silent_since(peer) + std::max<Micros>(config_.node_timeout / kLateShare, kLateRoundTrips * round_trip_);
+}
+
+void FailureDetector::spread_late_answer(const Node& peer) {
+  peers_[peer].is_known_late = true;
+  const auto delay = std::chrono::floor<Millis>(now() - silent_since(peer));
+  const bool is_of_shard = are_of_one_shard(*self_, peer);
+  const bool tells = is_slot_owner(peer) && spreads_news_of(peer);
+  // This primary may be the node that is cut off. It must notice that as soon as the voters do.
+  const bool asks = is_slot_owner(*self_) && (!bus_.is_flat || voters_.is_voter(peer) || is_of_shard);
+  for (const Node* judge : *nodes_) {
+    if (judge == &peer || !voters_.is_judge(*judge)) continue;
+    if (tells) links_->send_note(*judge, {HealthNote::Kind::kLateAnswer, peer.id, delay});
+    if (asks) ask_now(*judge, delay);
+  }
+}
+
+void FailureDetector::on_late_answer(const HealthNote& note) {
+  if (const Node* peer = nodes_->find(note.about)) ask_now(*peer, note.delay);
+}
+
+void FailureDetector::on_ping(const Node& sender, LinkId link) {
+  if (std::exchange(peers_[sender].lacks_our_answer, false)) step_->changed(Urgency::kTick);
+  check_only_sends(sender, link);
+}
+
+// A peer may put its PINGs off for seconds. Its other messages then stand for them.
+void FailureDetector::on_other_message(const Node& sender, LinkId link) {
+  const Peer& peer = peers_[sender];
+  if (peer.awaited_since && now() - std::max(*peer.awaited_since, peer.asked_us_at) > timeout() / 4)
+    check_only_sends(sender, link);
+}
+
+// The sender is warned one timeout before it is suspected, so that it stops serving before it can be replaced.
+void FailureDetector::check_only_sends(const Node& sender, LinkId link) {
+  Peer& peer = peers_[sender];
+  const bool has_paused = now() - std::exchange(peer.asked_us_at, now()) > timeout();
+  if (!peer.awaited_since || !sender.is_guccho()) return;
+  if (!peer.only_sends_since || has_paused) peer.only_sends_since = now();
+  const Micros unanswered = now() - *peer.only_sends_since;
+  if (unanswered > timeout()) links_->send_note(link, sender, {HealthNote::Kind::kNoAnswer, sender.id});
+  if (unanswered <= 2 * timeout()) return;
+  step_->mark(Mark::kOnlySends);
+  suspect(sender, "it sends, but does not answer");
+}
+
+void FailureDetector::on_no_answer(const Node& sender) {
+  if (!std::exchange(peers_[sender].lacks_our_answer, true)) step_->changed(Urgency::kNow);
+}
+
+void FailureDetector::visit(const Node& peer) {
+  if (now() >= answer_late_at(peer)) spread_late_answer(peer);
+  detect_silence(peer);
+}
+
+Instant FailureDetector::plan_next_visit(const Node& peer) {
+  Instant at = answer_late_at(peer);
+  if (timeout() != config_.node_timeout)
+    at = std::min<Instant>(at, now() + config_.node_timeout / 2);  // It may shrink.
+  if (!awaited_since(peer) || is_openly_suspected(peer) || peer.has(bus::kFlagFail | bus::kFlagHandshake)) return at;
+  const Instant timeout_at = just_after(silent_since(peer) + timeout_for(peer));
+  if (now() < timeout_at - kTickPeriod) return std::min<Instant>(at, timeout_at - kTickPeriod);
+  step_->wake_at(timeout_at);
+  return std::min(at, timeout_at);
+}
+
+}  // namespace guccho::cluster

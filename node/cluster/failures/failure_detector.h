@@ -1,0 +1,155 @@
+// Decides which peers have failed. docs/internals/health.md has the design.
+//
+// States:    Trusted -> Suspected (PFAIL) -> Failed (FAIL), for each peer. A *judge* is a node whose suspicion counts.
+//            A peer is Failed once this node and a majority of the judges suspect it, or once a FAIL message says so.
+// Messages:  gossip entries carry suspicions. FAIL announces an agreement. Health notes tell of late answers.
+// Saved:     nodes.conf keeps FAIL.
+// Waits:     a peer's answer ends a suspicion. It ends FAIL too, but for a slot owner only after two node timeouts.
+#pragma once
+
+#include <algorithm>
+#include <optional>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "node/cluster/common/per_node.h"
+#include "node/cluster/context.h"
+#include "node/cluster/links/health_note.h"
+
+namespace guccho::cluster {
+
+class FailureDetector : Context {
+ public:
+  using Context::Context;
+
+  // --- what this node has observed of a peer ---
+  // Returns the time of its last message, or zero.
+  Instant heard_at(const Node& peer) const { return peers_[peer].heard_at; }
+  // Returns the time of its last message on a link that it has opened.
+  Instant heard_inbound_at(const Node& peer) const { return peers_[peer].heard_inbound_at; }
+  // Returns the time of the oldest unanswered PING or attempt to connect.
+  std::optional<Instant> awaited_since(const Node& peer) const { return peers_[peer].awaited_since; }
+  // An answer must be awaited.
+  Instant silent_since(const Node& peer) const { return std::max(*awaited_since(peer), heard_at(peer)); }
+  Instant last_ping_at(const Node& peer) const { return peers_[peer].last_ping_at; }
+  // Returns the time of its last PONG, to this node or to another one.
+  std::optional<Instant> answered_at(const Node& peer) const { return peers_[peer].answered_at; }
+  // Returns true if it has answered a PING of this process.
+  bool has_answered(const Node& peer) const { return peers_[peer].has_answered; }
+  // The peer says that this node does not answer it, so it may vote against this node.
+  bool lacks_our_answer(const Node& peer) const { return peers_[peer].lacks_our_answer; }
+  // Returns when the primary last said that it serves.
+  std::optional<Instant> served_at(const Node& primary) const { return peers_[primary].served_at; }
+  bool has_served_within(const Node& primary, const Node& replica, Micros time) const;
+
+  // --- suspicions (suspicions.cc) ---
+  size_t suspects() const { return suspects_; }
+  bool is_openly_suspected(const Node& peer) const;
+  // The peer must be Failed.
+  Micros failed_for(const Node& peer) const { return now() - std::get<Failed>(peers_[peer].state).at; }
+  void start();
+  void on_evidence_of_death(const Node& peer, std::string_view evidence);
+  void on_gossip(const Node& sender, const Node& about, const bus::Gossip& entry);
+  void on_fail_message(const Node& sender, const NodeId& about);
+  Answer handle(const request::CountFailureReports& r) const;
+  void forget(const Node& node);
+  void audit() const;
+
+  // --- PINGs and answers (answers.cc) ---
+  void note_ping(const Node& peer);
+  void await_answer(const Node& peer);
+  void on_link_open(const Node& peer, Instant attempt_began);
+  void note_heard(const Node& sender) { peers_[sender].heard_at = now(); }
+  void note_inbound(const Node& sender) { peers_[sender].heard_inbound_at = now(); }
+  void note_watched(const Node& peer);
+  void on_header(const Node& sender, const bus::Header& h);
+  void on_ping(const Node& sender, LinkId link);
+  void on_pong(const Node& sender);
+  void on_other_message(const Node& sender, LinkId link);
+  void on_sign_of_life(const Node& sender);
+  void on_late_answer(const HealthNote& note);
+  void on_no_answer(const Node& sender);
+  void visit(const Node& peer);
+  // Also asks for a step at the very end of a timeout that is near.
+  Instant plan_next_visit(const Node& peer);
+
+  // --- timeouts (timeouts.cc) ---
+  // Returns the time that a peer has for its answer. That is the node timeout, unless a large cluster is overloaded.
+  Millis timeout() const;
+  // Returns the silence after which the peer counts as unreachable here. It is at most timeout().
+  Millis timeout_for(const Node& peer) const;
+  // Returns for how long a judge tries to connect to a client port.
+  Millis probe_timeout() const;
+  // Returns the time after which an unanswered request to the voters is repeated.
+  Micros repeat_period(Millis shortest) const;
+  // Returns the mean over all peers, or zero.
+  Micros round_trip() const { return round_trip_; }
+  // Notices that this process has not run for a while.
+  void begin_step();
+  Instant resumed_at() const { return resumed_at_; }
+  bool has_just_resumed() const { return now() < resumed_at_ + config_.node_timeout / 2; }
+
+ private:
+  struct Trusted {};
+  struct Suspected {
+    bool is_private = false;  // A private suspicion is not gossiped, and does not count towards FAIL.
+  };
+  struct Failed {
+    Instant at{};
+    bool owned_slots = false;
+  };
+  using State = std::variant<Trusted, Suspected, Failed>;
+  struct Report {
+    NodeId judge;
+    Instant at;
+  };
+  struct Peer {
+    State state;
+    std::vector<Report> reports;
+    bool failed_before_start = false;
+
+    Instant heard_at{};
+    Instant heard_inbound_at{};
+    Instant last_ping_at{};
+    std::optional<Instant> awaited_since;
+    std::optional<Instant> answered_at;
+    bool has_answered = false;
+    bool is_known_late = false;  // The judges have been told of the awaited answer.
+    bool lacks_our_answer = false;
+
+    Instant asked_us_at{};                    // its last PING, or another message that stood for one
+    std::optional<Instant> only_sends_since;  // its first PING since this node awaits an answer
+    std::optional<Instant> served_at;
+    Instant stale_until{};  // Its messages before this time may have waited in the network.
+  };
+
+  void set_state(const Node& peer, State state);
+  void suspect(const Node& peer, std::string_view why);
+  void detect_silence(const Node& peer);
+  bool spreads_news_of(const Node& peer) const;
+  void push_suspicion(const Node& suspect);
+  bool is_valid(const Report& report) const;
+  size_t count_reports(const Node& about) const;
+  bool erase_report(const Node& about, const NodeId& judge);
+  void fail_if_agreed(const Node& peer);
+  void mark_failed(const Node& peer);
+  void trust_again(const Node& peer);
+
+  void note_serving(const Node& primary);
+  void learn_answer_time(const Node& peer, const bus::Gossip& entry);
+  Instant answer_late_at(const Node& peer) const;
+  void spread_late_answer(const Node& peer);
+  void ask_now(const Node& peer, Micros delay);
+  void check_only_sends(const Node& sender, LinkId link);
+
+  PerNode<Peer> peers_;
+  size_t suspects_ = 0;
+  Micros round_trip_{0};
+  std::optional<Instant> last_step_;
+  // The last time in which this process did not run.
+  Instant suspended_at_{};
+  Instant resumed_at_ = Instant::min();
+};
+
+}  // namespace guccho::cluster

@@ -1,0 +1,58 @@
+// The timeouts of the bus. They grow while a large cluster forms or is overloaded (docs/internals/flat-bus.md).
+#include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/bus_state.h"
+
+namespace guccho::cluster {
+namespace {
+
+constexpr Millis kMaxTimeout{15'000};  // the default node timeout of Redis
+constexpr int kRoundTripsAwaited = 16;
+constexpr int kRoundTripsPerRepeat = 8;
+constexpr Millis kMinProbeTimeout{1200};  // The kernel repeats a lost SYN after a second.
+constexpr Millis kMinSuspension{200};     // Ticks come every 100 ms.
+
+}  // namespace
+
+// If all answers are late, the machines are overloaded. Suspicions and new links would add to that load.
+Millis FailureDetector::timeout() const {
+  if (!timing_.is_very_large() || config_.node_timeout >= kMaxTimeout) return config_.node_timeout;
+  if (bus_.forming_until) return kMaxTimeout;
+  return std::clamp(std::chrono::ceil<Millis>(kRoundTripsAwaited * round_trip_), config_.node_timeout, kMaxTimeout);
+}
+
+// A primary that is cut off must stop serving before the voters can replace it.
+Millis FailureDetector::timeout_for(const Node& peer) const {
+  const bool guards_writes = !bus_.forming_until && is_slot_owner(*self_) && voters_.is_voter(peer);
+  return guards_writes ? config_.node_timeout : timeout();
+}
+
+Millis FailureDetector::probe_timeout() const {
+  return std::max(config_.node_timeout, kMinProbeTimeout);
+}
+
+// Requests that are repeated before their answers arrive would keep the voters overloaded.
+Micros FailureDetector::repeat_period(Millis shortest) const {
+  if (!bus_.is_flat) return shortest;
+  return std::max<Micros>(shortest, std::min<Micros>(kRoundTripsPerRepeat * round_trip_, timeout()));
+}
+
+// The peers' messages have waited in the sockets during a suspension, so that time does not count as their silence.
+// Earlier suspicions become private. Together with the old reports in the sockets, they could fail a peer that is back.
+void FailureDetector::begin_step() {
+  const Micros gap = now() - std::exchange(last_step_, now()).value_or(now());
+  if (gap <= std::max(kMinSuspension, config_.node_timeout / 2)) return;
+  suspended_at_ = now() - gap;
+  resumed_at_ = now();
+  for (const Node* n : *nodes_) {
+    Peer& peer = peers_[*n];
+    if (n->pfail()) set_state(*n, Suspected{.is_private = true});
+    if (peer.heard_at != Instant{}) peer.heard_at = std::min(now(), peer.heard_at + gap);
+    if (peer.awaited_since) peer.awaited_since = n->pfail() ? now() : std::min(now(), *peer.awaited_since + gap);
+    peer.only_sends_since.reset();
+    nodes_->touch(*n);
+  }
+}
+
+}  // namespace guccho::cluster

@@ -1,0 +1,141 @@
+// Which process a node accepts for each peer, and whether the peers accept this process.
+#include "node/cluster/incarnations/incarnations.h"
+
+#include <fmt/core.h>
+
+#include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/invariant.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/membership/membership.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/roles/lost_writes.h"
+#include "node/timelines/comparison.h"
+
+namespace guccho::cluster {
+
+void Incarnations::on_handshake(const Node& peer, const bus::Header& h) {
+  peers_[peer] = {.incarnation = h.own ? h.own->incarnation : 0, .answered_at = now()};
+}
+
+void Incarnations::accept(const Node& peer, uint32_t incarnation) {
+  Peer& known = peers_[peer];
+  if (std::exchange(known.incarnation, incarnation) == incarnation) return;
+  known.answered_at.reset();
+  if (peer.told.root.name != TimelineName()) {
+    known.former_copy = peer.told.copy;
+    known.former_told_at = peer.told_at;
+  }
+  nodes_->forget_history(peer);
+}
+
+// The PING goes to the accepted process, and finds out whether that still runs.
+void Incarnations::reject(const Node& sender, const MessageReceived& e) {
+  const bus::Header& h = e.message->header;
+  if (!failures_->awaited_since(sender)) heartbeats_.send_ping(sender);
+  const bool wants_answer = h.type == bus::MessageType::kPing || h.type == bus::MessageType::kMeet;
+  if (!wants_answer || !sender_version(h).knows_histories()) return;
+  bus::Message rejection{links_->make_header(bus::MessageType::kPong, nullptr), bus::PingBody()};
+  rejection.header.own->rejects_incarnation = true;
+  links_->send(e.link, std::move(rejection));
+}
+
+// In a large cluster the last answer may be old because nobody has asked. So a PING must be overdue too.
+bool Incarnations::still_answers(const Node& peer) const {
+  const std::optional<Instant> answered_at = peers_[peer].answered_at;
+  if (!links_->is_open(peer) || !answered_at) return false;
+  const bool is_overdue = now() - failures_->awaited_since(peer).value_or(now()) > config_.node_timeout / 4;
+  return !is_overdue || now() - *answered_at <= config_.node_timeout;
+}
+
+bool Incarnations::rejects_this_process(const Node& peer) const {
+  return peers_[peer].rejected_us_at >= now() - 2 * failures_->timeout();
+}
+
+// A quick restart also looks like a duplicate, until the peers notice that the old process has ended.
+bool Incarnations::is_lasting_duplicate() const {
+  return is_duplicate() && now() - std::get<Duplicate>(state_).since > 2 * config_.node_timeout;
+}
+
+bool Incarnations::admits_process(const Node& sender, const MessageReceived& e) {
+  const bus::Header& h = e.message->header;
+  if (h.type == bus::MessageType::kAlive) return true;  // It has no incarnation.
+  Peer& peer = peers_[sender];
+  if (h.own && h.own->rejects_incarnation) {
+    failures_->note_heard(sender);
+    membership_->note_spoken(sender);
+    peer.rejected_us_at = now();
+    has_rejections_ = true;
+    return false;
+  }
+  const uint32_t incarnation = h.own ? h.own->incarnation : 0;
+  const bool is_answer = e.link == links_->link_of(sender);
+  if (!is_answer && incarnation != peer.incarnation && still_answers(sender)) {
+    reject(sender, e);
+    return false;
+  }
+  accept(sender, incarnation);
+  if (is_answer) {
+    peer.answered_at = now();
+    peer.rejected_us_at.reset();
+  }
+  // A lasting duplicate answers no PING. So a peer that has accepted it returns to the first process.
+  return !is_duplicate() || h.type == bus::MessageType::kPong ||
+         (h.type == bus::MessageType::kPing && !is_lasting_duplicate());
+}
+
+// A peer that has just restarted may accept either process. So the answers of all peers decide.
+void Incarnations::review() {
+  if (!has_rejections_) return;
+  size_t rejecting = 0;
+  size_t accepting = 0;
+  for (const Node* n : *nodes_) {
+    rejecting += rejects_this_process(*n) ? 1U : 0U;
+    accepting += !rejects_this_process(*n) && still_answers(*n) ? 1U : 0U;
+  }
+  has_rejections_ = rejecting != 0;
+  if (const bool is_rejected = has_rejections_ && rejecting >= accepting; is_rejected != is_duplicate()) {
+    if (!is_rejected && std::get<Duplicate>(state_).is_logged) step_->notice("The peers accept this process now.");
+    step_->mark(Mark::kDuplicate);
+    state_ = Accepted{};
+    if (is_rejected) state_ = Duplicate{now()};
+    step_->changed(Urgency::kNow);
+  }
+  if (!is_lasting_duplicate() || std::exchange(std::get<Duplicate>(state_).is_logged, true)) return;
+  step_->log(LogLevel::kWarning,
+             fmt::format("DuplicateNodeId: another process runs as node {}, so this process serves nothing. If its "
+                         "directory is a copy, stop it, or start it without nodes.conf to read the copy alone.",
+                         self_->id.view()));
+}
+
+// While a primary is frozen, its peers may accept a duplicate. If the duplicate ends and the original returns, only
+// the peers know of the duplicate's writes. So they tell the original.
+void Incarnations::compare_with_former_process(const Node& sender) {
+  Peer& peer = peers_[sender];
+  const bool has_settled_data = sender.told.root.name != TimelineName();
+  if (!peer.former_copy.is_known() || (sender.is_primary() && !has_settled_data)) return;
+  if (!links_->is_open(sender) || !peer.answered_at) return;
+  const TimelineHistory former = std::exchange(peer.former_copy, {});
+  const TimelineHistory& copy = sender.told.copy;
+  if (!sender.owns_slots() || timelines::bytes_only_in(former, copy) == 0) return;
+  // A process that has started from the former one's files judges them itself.
+  if (std::ranges::count(copy.timelines, former.timelines.back().name, &timelines::Timeline::name) != 0) return;
+  links_->send_note(
+      sender, {HealthNote::Kind::kDuplicateWrote, sender.id, std::chrono::ceil<Millis>(now() - peer.former_told_at)});
+}
+
+// Several peers tell of one duplicate, and the first report covers the others.
+void Incarnations::on_duplicate_wrote(const HealthNote& note) {
+  const bool ran_beside_it = now() - note.delay > step_->started;
+  if (!ran_beside_it || !self_->owns_slots() || own_.loss.at >= step_->wall - note.delay) return;
+  step_->log(LogLevel::kWarning,
+             "DataLost: another process has served with this node's ID. Its writes are in its own directory.");
+  lost_writes_.record_loss(DataLoss::Kind::kPromotedOutOfSync);
+  step_->changed(Urgency::kNow);
+}
+
+void Incarnations::check() const {
+  require(!step_->view->cluster_ok || !is_duplicate(), "a second process with a node's ID serves nothing");
+}
+
+}  // namespace guccho::cluster
