@@ -18,7 +18,6 @@
 #include "node/cluster/dispatch/gossip.h"
 #include "node/cluster/dispatch/node_requests.h"
 #include "node/cluster/dispatch/packet.h"
-#include "node/cluster/dispatch/peers.h"
 #include "node/cluster/dispatch/proof_requests.h"
 #include "node/cluster/dispatch/reports.h"
 #include "node/cluster/dispatch/requests.h"
@@ -27,6 +26,7 @@
 #include "node/cluster/dispatch/step_check.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/health/absence.h"
 #include "node/cluster/health/port_probes.h"
 #include "node/cluster/health/relief.h"
@@ -35,11 +35,6 @@
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/messages/digests.h"
-#include "node/cluster/messages/gossip_choice.h"
-#include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/peers/flat_bus.h"
-#include "node/cluster/queries/bus_timing.h"
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/copy_age.h"
 #include "node/cluster/queries/fitness.h"
@@ -75,21 +70,17 @@ struct Core : CoreState {
   StateFiles files{*this};
   Membership membership{*this};
   Links links{*this};
+  Gossip gossip{*this};
   FailureDetector failures{*this};
   Incarnations incarnations{*this};
   Voters voters{*this};
   Acceptor acceptor{*this};
-  BusTiming timing{*this};
   MoveChecks move_checks{*this};
   RosterChecks roster_checks{*this};
   Copies copies{*this};
   CopyAge copy_age{*this};
   Siblings siblings{*this};
   FitnessChecks fitness{*this};
-  ClusterDigests digests{*this};
-  GossipChoice gossip_choice{*this};
-  Heartbeats heartbeats{*this};
-  FlatBus flat_bus{*this};
   LostWrites lost_writes{*this};
   Roots roots{*this};
   Leftovers leftovers{*this};
@@ -123,10 +114,9 @@ struct Core : CoreState {
   PortProbes port_probes{*this};
   Availability availability{*this};
   ShardWaits shard_waits{*this};
-  GossipIntake gossip{*this};
+  GossipIntake intake{*this};
   ClaimMessages claim_messages{*this};
   Packets packets{*this};
-  PeerTicks peer_ticks{*this};
   Reports reports{*this};
   NodeRequests node_requests{*this};
   SlotRequests slot_requests{*this};

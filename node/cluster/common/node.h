@@ -62,7 +62,6 @@ struct Node {
   Instant told_at{};
 
   // --- No protocol owns these yet. ---
-  mutable uint64_t gossip_round = 0;
   mutable ConfigEpoch slots_epoch;
   mutable std::shared_ptr<const SlotSet> slots;
   mutable bool slots_stale = false;
@@ -81,9 +80,6 @@ struct Node {
   mutable bus::ShardRoot root;
   mutable uint64_t promises_of_list = 0;
   mutable Instant promises_at{};
-  mutable std::optional<bus::Digests> digests;
-  mutable std::optional<Instant> differs_since;
-  mutable bool is_watched = true;
   mutable NodeIndex view_index = kNoNode;
 
   bool has(uint16_t flag) const { return (flags & flag) != 0; }

@@ -13,13 +13,12 @@
 
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/queries/move_checks.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/shard_moves.h"
-#include "node/cluster/state/bus_state.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/move_state.h"
@@ -94,8 +93,9 @@ void Claims::announce(const Round& round) {
 // If all voters asked each other whenever the source is slow, their messages would make it slower still.
 Millis Claims::patience_with_source(const bus::Claim& claim) {
   const Node* source = nodes_->find(claim.from);
-  return bus_.is_flat && source != nullptr && source != self_ && links_->is_reachable(*source) ? failures_->timeout()
-                                                                                               : Millis(0);
+  return gossip_->is_flat() && source != nullptr && source != self_ && links_->is_reachable(*source)
+             ? failures_->timeout()
+             : Millis(0);
 }
 
 // Replicas of the two nodes are asked too, so that a candidate among them gives way.
@@ -137,7 +137,7 @@ void Claims::give_way(const bus::Claim& claim) {
   step_->notice("This replica leaves the election, so that a move of its primary's slots can be decided.");
   step_->mark(Mark::kCandidateGivesWay);
   election_.withdraw(now() + kCandidateGivesWay);
-  heartbeats_.broadcast_pong();
+  gossip_->broadcast_pong();
 }
 
 Step Claims::judge_claim(const bus::Claim& claim) {

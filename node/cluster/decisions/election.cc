@@ -7,6 +7,7 @@
 #include "node/cluster/decisions/election_timing.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/queries/copy.h"
@@ -16,7 +17,6 @@
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/role_changes.h"
-#include "node/cluster/state/bus_state.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/service_state.h"
@@ -147,9 +147,9 @@ void Election::ask_for_votes() {
   }
   step_->wake_at(now() + failures_->repeat_period(kAskAgain));
   for (const Node* n : *nodes_) {
-    if (n != self_ && (!bus_.is_flat || voters_.is_voter(*n) || are_of_one_shard(*self_, *n))) send_request(*n);
+    if (n != self_ && (!gossip_->is_flat() || voters_.is_voter(*n) || are_of_one_shard(*self_, *n))) send_request(*n);
   }
-  if (!bus_.is_flat) return;
+  if (!gossip_->is_flat()) return;
   for (const Node* n : election_timing_.next_candidates()) {
     if (!voters_.is_voter(*n)) send_request(*n);
   }

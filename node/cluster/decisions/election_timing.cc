@@ -7,11 +7,10 @@
 #include <fmt/core.h>
 
 #include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/queries/siblings.h"
 #include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/bus_state.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/local_data.h"
 
@@ -58,7 +57,7 @@ uint32_t ElectionTiming::count_shards_ahead() const {
     if (n == self_->primary) break;  // the nodes are in the order of their IDs
     if (!awaits_election(*n)) continue;
     ++ahead;
-    asking += bus_.is_flat && std::ranges::any_of(n->replicas, has_just_asked) ? 1 : 0;
+    asking += gossip_->is_flat() && std::ranges::any_of(n->replicas, has_just_asked) ? 1 : 0;
   }
   return ahead - std::min(asking, kOverlappingElections);
 }
@@ -147,7 +146,7 @@ void ElectionTiming::begin_attempt(bool is_forced) {
                             data_.replication.offset.value));
   // Siblings need our offset to know their rank.
   for (const Node* r : siblings_.electable()) {
-    if (links_->is_open(*r)) heartbeats_.send_heartbeat(links_->link_of(*r), bus::MessageType::kPong, r);
+    if (links_->is_open(*r)) gossip_->send(*r, bus::MessageType::kPong);
   }
 }
 

@@ -29,8 +29,8 @@
 #include "node/cluster/decisions/list_adoption.h"
 #include "node/cluster/decisions/next_list.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/tally.h"
@@ -105,7 +105,7 @@ ElectorateBody ListAgreement::answer(const ElectorateBody& q) {
     step_->changed(Urgency::kTick);
     // A slot owner may count on what we can vote for (state.cc): it hears at once that this has changed.
     for (const Node* n : *nodes_) {
-      if (n != self_ && is_slot_owner(*n) && n->is_guccho() && voters_.is_voter(*n)) heartbeats_.send_ping(*n);
+      if (n != self_ && is_slot_owner(*n) && n->is_guccho() && voters_.is_voter(*n)) gossip_->send_ping(*n);
     }
     return a;
   }
@@ -148,7 +148,7 @@ void ListAgreement::decided() {
   const VoterList list = lists_.proposal.value;
   list_adoption_.adopt(list);
   for (const Node* n : *nodes_) {
-    if (n != self_ && n->is_guccho()) heartbeats_.send_ping(*n);
+    if (n != self_ && n->is_guccho()) gossip_->send_ping(*n);
   }
 }
 

@@ -5,11 +5,10 @@
 
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/queries/move_checks.h"
 #include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/bus_state.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/state/voter_register.h"
@@ -50,7 +49,7 @@ void EpochGrants::count_grants() {
   if (!round_->is_won(grant_epoch(*self_, claim))) return;
   step_->mark(Mark::kEpochGranted);
   take_epoch(claim.epoch);
-  heartbeats_.broadcast_pong();
+  gossip_->broadcast_pong();
 }
 
 void EpochGrants::ask_for_epoch() {
@@ -93,7 +92,7 @@ void EpochGrants::resolve_collision(const Node& sender, ConfigEpoch epoch) {
   if (sender.id <= self_->id || !files_->can_save() || move_checks_.is_moving()) return;
   if (needs_votes()) return ask_for_epoch();
   // All new nodes have epoch 0. If each took the next one, they would collide again once for each node.
-  const bool is_one_of_many = bus_.is_flat && !self_->owns_slots();
+  const bool is_one_of_many = gossip_->is_flat() && !self_->owns_slots();
   take_epoch(
       ConfigEpoch(acceptor_.current_epoch().value + 1 + (is_one_of_many ? step_->rng.below(4 * nodes_->size()) : 0)));
 }

@@ -6,8 +6,8 @@
 #include "node/cluster/decisions/chosen_voters.h"
 #include "node/cluster/decisions/next_list.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/tally.h"
@@ -64,7 +64,7 @@ void ListAdoption::adopt(const VoterList& list, MadeBy by) {
   step_->changed(Urgency::kNow);
   step_->notice(fmt::format("Voter list version {}: {}", list.version, describe(list)));
   // Nobody votes for a replica of a primary that may count by another list: what we count by must be known when we die.
-  if (of_another_founder) heartbeats_.broadcast_pong();
+  if (of_another_founder) gossip_->broadcast_pong();
 }
 
 // Lists of one founder are versions of one another. Who may have founded one and forgot it takes a name that nobody

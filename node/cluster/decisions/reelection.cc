@@ -13,8 +13,8 @@
 
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/queries/move_checks.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/roles/manual_failover.h"
@@ -102,7 +102,7 @@ void Reelection::win() {
   files_->must_save();
   step_->notice(fmt::format("This primary was elected again, in epoch {}.", self_->config_epoch.value));
   manual_failovers_.end();
-  heartbeats_.broadcast_pong();
+  gossip_->broadcast_pong();
 }
 
 Step Reelection::judge_reelection(const Node& primary, const bus::Claim& claim) {

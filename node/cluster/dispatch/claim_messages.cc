@@ -5,8 +5,8 @@
 #include "node/cluster/decisions/election.h"
 #include "node/cluster/decisions/epochs.h"
 #include "node/cluster/decisions/reelection.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/roles/arrival.h"
@@ -42,7 +42,7 @@ void ClaimMessages::on_claim_message(const Node& sender, const bus::Message& m) 
       break;
     case Step::kAskPromises:
       links_->send_claim(sender, Step::kPromises);
-      return heartbeats_.send_ping(sender);
+      return gossip_->send_ping(sender);
     case Step::kAsk:
       return claims_.on_claim_request(sender, body.claim);
     case Step::kAccepted:

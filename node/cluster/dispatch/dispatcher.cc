@@ -7,13 +7,13 @@
 #include "node/cluster/decisions/failovers.h"
 #include "node/cluster/decisions/reelection.h"
 #include "node/cluster/dispatch/packet.h"
-#include "node/cluster/dispatch/peers.h"
 #include "node/cluster/dispatch/reports.h"
 #include "node/cluster/dispatch/requests.h"
 #include "node/cluster/dispatch/snapshot.h"
 #include "node/cluster/dispatch/step_check.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/health/absence.h"
 #include "node/cluster/health/port_probes.h"
 #include "node/cluster/health/relief.h"
@@ -22,8 +22,6 @@
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/peers/flat_bus.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/generations.h"
@@ -63,10 +61,32 @@ void deliver(const Kind& event, Receivers&... receivers) {
    snapshots_.publish_view();
  }
 
+ // A tick nearly always finds nothing due. So it visits a node only at the time that the protocols have asked for, or
+ // after something has touched the node.
+ void Dispatcher::visit_peers() {
+   std::vector<const Node*> expired;
+   nodes_->visit_due([&](const Node& n) {
+     if (&n == self_) return Instant::max();
+     if (membership_->has_handshake_expired(n)) {
+       expired.push_back(&n);
+       return Instant::max();
+     }
+     gossip_->update_watch(n);
+     links_->maintain(n);
+     failures_->visit(n);
+     membership_->repeat_meet(n);
+     gossip_->ping_if_due(n);
+     return std::min(
+         {membership_->next_visit(n), links_->next_visit(n), gossip_->next_visit(n), failures_->plan_next_visit(n)});
+   });
+   for (const Node* n : expired) membership_->give_up_handshake(*n);
+ }
+
  void Dispatcher::on_event(const Tick&) {
    presence_.note_tick();
-   flat_bus_.tick();
-   peer_ticks_.tick();
+   gossip_->tick();
+   gossip_->ping_at_random();
+   visit_peers();
    manual_failovers_.tick();
    recovery_.tick();
    list_agreement_.tick();
@@ -102,8 +122,8 @@ void deliver(const Kind& event, Receivers&... receivers) {
 
  template <class Kind>
  void Dispatcher::on_event(const Kind& e) {
-   deliver(e, (port_probes_), *links_, (packets_), (requests_), (reports_), (generations_), (roles_), (failovers_),
-           (presence_), *files_);
+   deliver(e, (port_probes_), *links_, *gossip_, (packets_), (requests_), (reports_), (generations_), (roles_),
+           (failovers_), (presence_), *files_);
  }
 
  void Dispatcher::review() {
@@ -121,7 +141,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
    leftovers_.review();
    roots_.review();
    in_sync_.review();
-   heartbeats_.send_news();
+   gossip_->send_news();
  }
 
  void Dispatcher::run_step(const Event& event, Config& config) {

@@ -22,6 +22,7 @@ class Dispatcher : Context {
   void on_event(const DatasetLoaded& e);
   template <class Kind>
   void on_event(const Kind& e);
+  void visit_peers();
   void review();
 
   Instant reminded_at_{};

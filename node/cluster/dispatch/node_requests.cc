@@ -6,8 +6,8 @@
 #include "node/cluster/decisions/epochs.h"
 #include "node/cluster/decisions/failovers.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/quorum/acceptor.h"
@@ -56,7 +56,7 @@ Answer NodeRequests::handle(const request::Detach&) {
   files_->must_save();
   step_->emit(FlushData{});
   step_->emit(PromoteSelf{.reason = "CLUSTER REPLICATE NO ONE"});
-  heartbeats_.broadcast_pong();
+  gossip_->broadcast_pong();
   return "OK";
 }
 

@@ -10,13 +10,12 @@
 #include "node/cluster/dispatch/claim_messages.h"
 #include "node/cluster/dispatch/gossip.h"
 #include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/health/port_probes.h"
 #include "node/cluster/health/relief.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/messages/heartbeat.h"
-#include "node/cluster/peers/flat_bus.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/roles/ownership.h"
@@ -107,25 +106,24 @@ void Packets::on_heartbeat(const MessageReceived& e) {
       close_votes(*sender, h);
       epochs_.resolve_collision(*sender, h.config_epoch);
     }
-    gossip_.on_extensions(*sender, body.extensions);
+    intake_.on_extensions(*sender, body.extensions);
   }
   // A MEET is trusted even from a stranger: an administrator's order made it. After the extensions, so that what the
   // sender was told to forget is not learnt back from it.
   if (sender = nodes_->find(h.sender); sender != nullptr && (sender->in_handshake() || sender == self_))
     sender = nullptr;
-  if (sender != nullptr || h.type == MessageType::kMeet) gossip_.on_gossip(sender, body);
-  if (sender != nullptr) flat_bus_.on_flat_heartbeat(*sender, m);
+  if (sender != nullptr || h.type == MessageType::kMeet) intake_.on_gossip(sender, body);
+  if (sender != nullptr) gossip_->on_heartbeat(*sender, m);
   // The first PING had no history. A restarted primary must hear that before this replica syncs.
   if (is_first_answer && sender != nullptr && sender == self_->primary && sender->version.knows_histories()) {
-    heartbeats_.send_ping(*sender);
+    gossip_->send_ping(*sender);
   }
   // Answered last, so that the answer says what we have just learnt.
   if (h.type == MessageType::kPong) return;
   // A stranger's PING only asks who is here.
   const bool stranger = sender == nullptr && h.type == MessageType::kPing;
   if (stranger) membership_->on_strangers_ping(h);
-  stranger ? heartbeats_.send_greeting(e.link, MessageType::kPong, nullptr)
-           : heartbeats_.send_pong(e.link, sender, body);
+  stranger ? gossip_->send_greeting(e.link, MessageType::kPong, nullptr) : gossip_->send_pong(e.link, sender, body);
 }
 
 void Packets::on_health_note(const Node& sender, const HealthNote& note) {

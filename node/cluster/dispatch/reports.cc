@@ -5,8 +5,8 @@
 
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/state/local_data.h"
@@ -37,7 +37,7 @@ void Reports::on_event(const ConfigChanged& e, Config& config) {
   // The old port is closed already, and judges that probe it would replace this primary. A peer takes a new address
   // only from a PING.
   for (const Node* n : *nodes_) {
-    if (n != self_ && !n->in_handshake()) heartbeats_.push_news(*n);
+    if (n != self_ && !n->in_handshake()) gossip_->push_news(*n);
   }
 }
 
@@ -54,20 +54,6 @@ void Reports::on_event(const ReplicationStatus& e) {
   data_.replication = e;
   if (manual_.until && self_->is_primary() && e.writes_stopped) manual_.writes_stopped = true;
   manual_failovers_.tick();
-}
-
-void Reports::on_event(const LightMessages& e) {
-  constexpr auto kPlain = static_cast<size_t>(bus::MessageType::kPublish);
-  constexpr auto kShard = static_cast<size_t>(bus::MessageType::kPublishShard);
-  step_->stats.sent[kPlain] += e.sent;
-  step_->stats.received[kPlain] += e.received;
-  step_->stats.sent[kShard] += e.shard_sent;
-  step_->stats.received[kShard] += e.shard_received;
-  step_->changed(Urgency::kRefresh);
-  for (const NodeId& id : e.silent) {
-    if (const Node* n = nodes_->find(id); n != nullptr && !n->is_watched && !failures_->awaited_since(*n))
-      heartbeats_.send_ping(*n);
-  }
 }
 
 void Reports::first_step() {

@@ -14,7 +14,6 @@ class Reports : Context {
   void on_event(const ConfigChanged& e, Config& config);
   void on_event(const DatasetStatus& e);
   void on_event(const ReplicationStatus& e);
-  void on_event(const LightMessages& e);
   void first_step();
 };
 

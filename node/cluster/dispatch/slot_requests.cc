@@ -4,7 +4,7 @@
 #include <fmt/core.h>
 
 #include "node/cluster/files/state_files.h"
-#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/quorum/acceptor.h"
@@ -134,7 +134,7 @@ void SlotRequests::finish_import(Slot slot) {
   moves_.importing.erase(slot.value);
   roles_.bump_epoch_without_consensus();
   step_->notice(fmt::format("This node claims the imported slot {} with the highest epoch", slot.value));
-  heartbeats_.broadcast_pong();
+  gossip_->broadcast_pong();
 }
 
 Answer SlotRequests::handle(const request::SetSlotNode& r) {

@@ -2,9 +2,9 @@
 #include "node/cluster/dispatch/snapshot.h"
 
 #include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/messages/digests.h"
 #include "node/cluster/print.h"
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/roster_checks.h"
@@ -111,7 +111,7 @@ std::string_view Snapshots::slot_text_of(const Node& n) {
 }
 
 void Snapshots::publish_view() {
-  digests_.update();
+  gossip_->update_digests();
   View v;
   const std::vector<const Node*> order = view_order();
   v.slots = step_->changes.has_topology() || step_->view == nullptr ? slot_table() : step_->view->slots;

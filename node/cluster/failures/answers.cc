@@ -3,10 +3,9 @@
 // The first node that misses a primary's answer makes all judges ask at once, so their timeouts end together. A peer
 // that sends messages but answers no PING is suspected too.
 #include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/bus_state.h"
 
 namespace guccho::cluster {
 namespace {
@@ -98,7 +97,7 @@ void FailureDetector::on_sign_of_life(const Node& sender) {
 // The timeout still runs from the peer's last message to this node, if that is later.
 void FailureDetector::ask_now(const Node& peer, Micros delay) {
   if (!peer.is_peer() || !links_->is_open(peer)) return;
-  if (!awaited_since(peer)) heartbeats_.send_ping(peer);
+  if (!awaited_since(peer)) gossip_->send_ping(peer);
   const Instant since = now() - std::min<Micros>(delay, config_.node_timeout / kBelievedShare);
   peers_[peer].awaited_since = std::min(awaited_since(peer).value_or(since), since);
   peers_[peer].is_known_late = true;
@@ -118,7 +117,7 @@ void FailureDetector::spread_late_answer(const Node& peer) {
   const bool is_of_shard = are_of_one_shard(*self_, peer);
   const bool tells = is_slot_owner(peer) && spreads_news_of(peer);
   // This primary may be the node that is cut off. It must notice that as soon as the voters do.
-  const bool asks = is_slot_owner(*self_) && (!bus_.is_flat || voters_.is_voter(peer) || is_of_shard);
+  const bool asks = is_slot_owner(*self_) && (!gossip_->is_flat() || voters_.is_voter(peer) || is_of_shard);
   for (const Node* judge : *nodes_) {
     if (judge == &peer || !voters_.is_judge(*judge)) continue;
     if (tells) links_->send_note(*judge, {HealthNote::Kind::kLateAnswer, peer.id, delay});

@@ -3,11 +3,10 @@
 
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/invariant.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/bus_state.h"
 
 namespace guccho::cluster {
 namespace {
@@ -42,19 +41,19 @@ void FailureDetector::start() {
 
 // All nodes notice a killed process at once. On the flat bus, only the judges and the peer's shard tell the others.
 bool FailureDetector::spreads_news_of(const Node& peer) const {
-  return !bus_.is_flat || voters_.is_judge(*self_) || are_of_one_shard(*self_, peer);
+  return !gossip_->is_flat() || voters_.is_judge(*self_) || are_of_one_shard(*self_, peer);
 }
 
 // The suspect's replicas and the judges hear of a suspicion at once, so a failover does not wait for a heartbeat.
 void FailureDetector::push_suspicion(const Node& suspect) {
   if (!spreads_news_of(suspect)) return;
   for (const Node* replica : suspect.replicas) {
-    if (replica != self_ && !replica->has(kUnreachable)) heartbeats_.push_news(*replica);
+    if (replica != self_ && !replica->has(kUnreachable)) gossip_->push_news(*replica);
   }
   size_t pushed = 0;
   for (const Node* n : *nodes_) {
     if (n == self_ || n->primary == &suspect || n->has(kUnreachable) || !voters_.is_judge(*n)) continue;
-    heartbeats_.push_news(*n);
+    gossip_->push_news(*n);
     if (++pushed == kMaxJudgesPushed) break;
   }
 }

@@ -1,8 +1,7 @@
 // The timeouts of the bus. They grow while a large cluster forms or is overloaded (docs/internals/flat-bus.md).
 #include "node/cluster/failures/failure_detector.h"
-#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/bus_state.h"
 
 namespace guccho::cluster {
 namespace {
@@ -17,14 +16,14 @@ constexpr Millis kMinSuspension{200};     // Ticks come every 100 ms.
 
 // If all answers are late, the machines are overloaded. Suspicions and new links would add to that load.
 Millis FailureDetector::timeout() const {
-  if (!timing_.is_very_large() || config_.node_timeout >= kMaxTimeout) return config_.node_timeout;
-  if (bus_.forming_until) return kMaxTimeout;
+  if (!gossip_->is_very_large() || config_.node_timeout >= kMaxTimeout) return config_.node_timeout;
+  if (gossip_->is_forming()) return kMaxTimeout;
   return std::clamp(std::chrono::ceil<Millis>(kRoundTripsAwaited * round_trip_), config_.node_timeout, kMaxTimeout);
 }
 
 // A primary that is cut off must stop serving before the voters can replace it.
 Millis FailureDetector::timeout_for(const Node& peer) const {
-  const bool guards_writes = !bus_.forming_until && is_slot_owner(*self_) && voters_.is_voter(peer);
+  const bool guards_writes = !gossip_->is_forming() && is_slot_owner(*self_) && voters_.is_voter(peer);
   return guards_writes ? config_.node_timeout : timeout();
 }
 
@@ -34,7 +33,7 @@ Millis FailureDetector::probe_timeout() const {
 
 // Requests that are repeated before their answers arrive would keep the voters overloaded.
 Micros FailureDetector::repeat_period(Millis shortest) const {
-  if (!bus_.is_flat) return shortest;
+  if (!gossip_->is_flat()) return shortest;
   return std::max<Micros>(shortest, std::min<Micros>(kRoundTripsPerRepeat * round_trip_, timeout()));
 }
 

@@ -7,9 +7,9 @@
 // counted off.
 #include "node/cluster/health/absence.h"
 
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/health_note.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/tally.h"
 #include "node/cluster/quorum/voters.h"
@@ -44,7 +44,7 @@ void Presence::on_event(const WasAbsent& e) {
   for (const Node* n : *nodes_) {
     if (n == self_ || n->in_handshake()) continue;
     n->asked_ping = n->pings_sent + 1;  // this one, or the first on the link's successor
-    if (voters_.is_voter(*n)) heartbeats_.send_ping(*n);
+    if (voters_.is_voter(*n)) gossip_->send_ping(*n);
   }
   stalls_.note_absence(now(), e.duration, config_.node_timeout);
   if (!stalls_.is_excessive(config_.node_timeout)) return;

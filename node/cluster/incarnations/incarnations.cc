@@ -4,10 +4,10 @@
 #include <fmt/core.h>
 
 #include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/invariant.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/roles/lost_writes.h"
 #include "node/timelines/comparison.h"
@@ -32,7 +32,7 @@ void Incarnations::accept(const Node& peer, uint32_t incarnation) {
 // The PING goes to the accepted process, and finds out whether that still runs.
 void Incarnations::reject(const Node& sender, const MessageReceived& e) {
   const bus::Header& h = e.message->header;
-  if (!failures_->awaited_since(sender)) heartbeats_.send_ping(sender);
+  if (!failures_->awaited_since(sender)) gossip_->send_ping(sender);
   const bool wants_answer = h.type == bus::MessageType::kPing || h.type == bus::MessageType::kMeet;
   if (!wants_answer || !sender_version(h).knows_histories()) return;
   bus::Message rejection{links_->make_header(bus::MessageType::kPong, nullptr), bus::PingBody()};

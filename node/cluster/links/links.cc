@@ -2,11 +2,10 @@
 #include "node/cluster/links/links.h"
 
 #include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/invariant.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/queries/bus_timing.h"
-#include "node/cluster/state/bus_state.h"
 
 namespace guccho::cluster {
 namespace {
@@ -96,9 +95,9 @@ void Links::on_event(const LinkEstablished& e) {
 
 // A long pause delays nothing, since a node that comes back connects by itself.
 Micros Links::reconnect_pause(const Node& node) const {
-  if (!bus_.is_flat || !node.failed()) return kMinReconnectPause;
+  if (!gossip_->is_flat() || !node.failed()) return kMinReconnectPause;
   const Micros longest =
-      std::max<Micros>(kMaxReconnectPause, kPausePerMember * (timing_.is_near(node) ? 0 : std::ssize(*nodes_)));
+      std::max<Micros>(kMaxReconnectPause, kPausePerMember * (gossip_->is_near(node) ? 0 : std::ssize(*nodes_)));
   return std::clamp<Micros>(failures_->failed_for(node) / 4, kMinReconnectPause, longest);
 }
 

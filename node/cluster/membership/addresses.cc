@@ -3,9 +3,9 @@
 
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/state/local_data.h"
 
 namespace guccho::cluster {
@@ -75,7 +75,7 @@ void Membership::on_names(const Node& sender, const bus::Extensions& x) {
   }
   if (x.shard_id) {
     // Until Valkey knows this node's shard ID, it would mistake a failover in that shard for a slot move.
-    if (!std::exchange(node.takes_shard_id, true) && node.version.is_valkey()) heartbeats_.send_ping(node);
+    if (!std::exchange(node.takes_shard_id, true) && node.version.is_valkey()) gossip_->send_ping(node);
     if (std::exchange(node.shard_id, *x.shard_id) != *x.shard_id) {
       step_->changed(Urgency::kTick);
       if (!primary_or_self(node).owns_slots()) files_->save_later();

@@ -4,9 +4,9 @@
 #include "node/cluster/decisions/list_adoption.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/slot_owners.h"
@@ -36,7 +36,7 @@ void Membership::remove(const Node& node) {
 void Membership::forget(const Node& node, Micros ban) {
   std::erase_if(bans_, [&](const auto& entry) { return entry.second <= now(); });
   bans_[node.id] = now() + ban;
-  heartbeats_.send_farewell(node);
+  gossip_->send_farewell(node);
   remove(node);
   list_adoption_.report_lost_voters();
 }

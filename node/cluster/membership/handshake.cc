@@ -3,12 +3,12 @@
 
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/invariant.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/ip_address.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/queries/fitness.h"
 
 namespace guccho::cluster {
@@ -54,10 +54,9 @@ void Membership::greet(const Node& node) {
   auto* handshake = std::get_if<Handshake>(&peers_[node].state);
   if (handshake != nullptr && handshake->opening != Handshake::Opening::kMeetAtOnce) {
     handshake->opening = Handshake::Opening::kAskWhoAnswers;
-    return heartbeats_.send_greeting(links_->link_of(node), bus::MessageType::kPing, &node);
+    return gossip_->send_greeting(links_->link_of(node), bus::MessageType::kPing, &node);
   }
-  heartbeats_.send_heartbeat(links_->link_of(node),
-                             node.has(bus::kFlagMeet) ? bus::MessageType::kMeet : bus::MessageType::kPing, &node);
+  gossip_->send(node, node.has(bus::kFlagMeet) ? bus::MessageType::kMeet : bus::MessageType::kPing);
 }
 
 bool Membership::admits_heartbeat(const MessageReceived& e) {
@@ -99,7 +98,7 @@ bool Membership::on_handshake_answer(const Node& node, const MessageReceived& e)
     // A newer peer judges the dispute itself, with the gossip of the MEET.
     if (!sender_version(h).knows_histories() && is_from_rival_cluster(*e.message)) return give_up();
     handshake.is_disputed = known == nullptr && disputes_slots(h) && !has_node_in_common(*e.message);
-    heartbeats_.send_heartbeat(links_->link_of(node), bus::MessageType::kMeet, &node);
+    gossip_->send(node, bus::MessageType::kMeet);
     return false;
   }
   if (known != nullptr) {
@@ -149,7 +148,7 @@ void Membership::repeat_meet(const Node& node) {
   if (peers_[node].forgot_us_until > now()) return;  // A MEET would undo its FORGET.
   if (now() - met->last_meet_at < handshake_timeout()) return;
   met->last_meet_at = now();
-  heartbeats_.send_heartbeat(links_->link_of(node), bus::MessageType::kMeet, &node);
+  gossip_->send(node, bus::MessageType::kMeet);
 }
 
 bool Membership::has_handshake_expired(const Node& node) const {
@@ -165,7 +164,8 @@ Instant Membership::next_visit(const Node& node) const {
   if (const auto* handshake = std::get_if<Handshake>(&peers_[node].state))
     return just_after(handshake->since + handshake_timeout());
   const auto* met = std::get_if<Met>(&peers_[node].state);
-  const bool repeats = met != nullptr && links_->is_open(node) && !failures_->awaited_since(node) && node.is_watched;
+  const bool repeats =
+      met != nullptr && links_->is_open(node) && !failures_->awaited_since(node) && gossip_->is_watched(node);
   return repeats ? met->last_meet_at + handshake_timeout() : Instant::max();
 }
 

@@ -7,8 +7,8 @@
 #include "node/cluster/claim_text.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/voters.h"
@@ -136,7 +136,7 @@ void Arrivals::on_own_slots(const bus::UpdateBody& body) {
   moves_.remains -= slots;
   files_->must_save();
   end_arrival();
-  heartbeats_.broadcast_pong();
+  gossip_->broadcast_pong();
 }
 
 void Arrivals::on_arrival_query(const Node& sender, const bus::Claim& claim) {

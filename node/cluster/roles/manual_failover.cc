@@ -3,7 +3,7 @@
 
 #include <fmt/core.h>
 
-#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/service_state.h"
@@ -57,7 +57,7 @@ void ManualFailovers::tick() {
   if (self_->is_primary()) {
     // The replica waits for our final offset: tell it as soon as it is known, and again until it acts.
     const Node* replica = nodes_->find(m.replica);
-    if (m.writes_stopped && replica != nullptr) heartbeats_.send_ping(*replica);
+    if (m.writes_stopped && replica != nullptr) gossip_->send_ping(*replica);
     return;
   }
   if (m.may_start || !m.primary_offset) return;

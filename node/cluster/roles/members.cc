@@ -7,10 +7,10 @@
 
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/health_note.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/tally.h"
 #include "node/cluster/quorum/voters.h"
@@ -195,7 +195,7 @@ void InSyncReplicas::set_rule(bool active) {
   step_->changed(Urgency::kNow);
   // The replicas acknowledge at once only while their primary wants that.
   if (!switched) return;
-  for (const Node* replica : self_->replicas) heartbeats_.send_ping(*replica);
+  gossip_->ping_replicas();
 }
 
 void InSyncReplicas::review() {

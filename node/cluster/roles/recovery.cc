@@ -12,9 +12,9 @@
 
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/roster_checks.h"
@@ -164,7 +164,7 @@ void Recovery::name_candidate(const Node& candidate) {
       fmt::format("This primary was restarted without its data: asking replica {} (generation {}, offset {}) to "
                   "take over.",
                   candidate.id.view(), candidate.generation.held_generation.value, candidate.offset.value));
-  for (const Node* r : self_->replicas) heartbeats_.send_ping(*r);
+  gossip_->ping_replicas();
 }
 
 // Where a roster binds, only a member has each acknowledged write. So the members are waited for without a limit.
@@ -260,7 +260,7 @@ void Recovery::on_event(const DatasetLoaded& e) {
   data_.held_partial = e.outcome != DatasetLoaded::Outcome::kNothing;
   if (self_->primary != nullptr) {
     step_->emit(SetReplicaOf{.primary = self_->primary->id, .reason = "as before the restart"});
-    if (self_->primary->version.knows_histories()) heartbeats_.send_ping(*self_->primary);
+    if (self_->primary->version.knows_histories()) gossip_->send_ping(*self_->primary);
   }
 }
 

@@ -6,8 +6,8 @@
 
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/incarnations/incarnations.h"
-#include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/lost_writes.h"
@@ -107,7 +107,7 @@ void RestartChecks::resume_forgotten_role(const bus::UpdateBody& told) {
                              .history = data_.history});
   data_.held_partial = false;
   step_->emit(PromoteSelf{.reason = "its peers list it as a primary"});
-  heartbeats_.broadcast_pong();
+  gossip_->broadcast_pong();
 }
 
 // The replica that takes over must find its primary with all of the shard's slots.
@@ -130,7 +130,7 @@ void RestartChecks::resume_forgotten_slots(const bus::UpdateBody& told) {
     const TimelineHistory files = std::exchange(data_.restart, {}).files;
     recovery_.await_better_copy(files.is_known() ? files : data_.history);
   }
-  heartbeats_.broadcast_pong();
+  gossip_->broadcast_pong();
 }
 
 // A replica that loads tells an upper bound of its copy, so the primary waits for the exact answer.

@@ -4,7 +4,7 @@
 #include <fmt/core.h>
 
 #include "node/cluster/files/state_files.h"
-#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/roster_checks.h"
@@ -68,7 +68,7 @@ void RoleChanges::take_over(const std::string& reason) {
   files_->must_save();
   step_->emit(PromoteSelf{.reason = reason});
   move_news_.inherit_moves();
-  heartbeats_.broadcast_pong();
+  gossip_->broadcast_pong();
 }
 
 bool RoleChanges::bump_epoch_without_consensus() {
@@ -132,7 +132,7 @@ void RoleChanges::follow(const Node& primary, const std::string& reason) {
   files_->save_now();
   step_->emit(SetReplicaOf{.primary = primary.id, .reason = reason});
   // The new primary must know at once who holds its data, should it be restarted without it.
-  heartbeats_.broadcast_pong();
+  gossip_->broadcast_pong();
 }
 
 }  // namespace guccho::cluster

@@ -10,8 +10,8 @@
 #include <fmt/core.h>
 
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/roles/leftovers.h"
 #include "node/cluster/state/move_state.h"
@@ -160,7 +160,7 @@ bool MoveNews::all_know() const {
 void MoveNews::answer_when_known(RequestId request, std::string text) {
   for (const Node* r : self_->replicas) {
     r->knows_our_slots = false;
-    heartbeats_.send_ping(*r);
+    gossip_->send_ping(*r);
   }
   moves_.awaited.push_back({.request = request, .text = std::move(text), .until = now() + kPatience});
   settle_awaited();

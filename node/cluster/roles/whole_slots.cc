@@ -6,7 +6,7 @@
 #include <fmt/core.h>
 
 #include "node/cluster/files/state_files.h"
-#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/gossip/gossip.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/move_checks.h"
@@ -105,7 +105,7 @@ Answer WholeSlotMoves::handle(const request::LeaveSlots& r) {
   moves_.leaving = {.slots = r.slots, .peer = r.to};
   (void)shown();
   // The replicas must hear of the move before they hear that the slots are gone, or they would set the keys aside.
-  for (const Node* replica : self_->replicas) heartbeats_.send_ping(*replica);
+  gossip_->ping_replicas();
   return std::string(confirmed ? kConfirmedSwitch : "OK");
 }
 
@@ -163,7 +163,7 @@ Answer WholeSlotMoves::handle(const request::ClaimReceived& r) {
   moves_.remains -= r.slots;
   take_newest_epoch(0);
   files_->must_save();
-  heartbeats_.broadcast_pong();
+  gossip_->broadcast_pong();
   move_news_.tell_moves();
   return "OK";
 }
@@ -204,7 +204,7 @@ Answer WholeSlotMoves::handle(const request::KeepSlots& r) {
   moves_.leaving = {};
   take_newest_epoch(1);
   files_->must_save();
-  heartbeats_.broadcast_pong();
+  gossip_->broadcast_pong();
   step_->changes.note_topology();
   return "OK";
 }

@@ -6,7 +6,6 @@
 #include "node/cluster/common/node_table.h"
 #include "node/cluster/config.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/state/bus_state.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/service_state.h"
@@ -28,7 +27,6 @@ struct CoreState {
   OwnRecords own;
   VoterRegister electorate;
   ListState lists;
-  BusState bus;
   LocalData data;
   MoveState moves;
   ManualFailover manual;

@@ -1,0 +1,95 @@
+// Chooses the other nodes that a heartbeat tells of.
+#include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/gossip/gossip.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/quorum/voters.h"
+
+namespace guccho::cluster {
+namespace {
+
+// As in Redis, a heartbeat names a tenth of the nodes, and at least three.
+constexpr size_t kMinEntries = 3;
+constexpr size_t kEntryShare = 10;
+// An entry about an unreachable node also asks the receiver what it knows of that node.
+constexpr size_t kMaxQuestions = 16;
+
+}  // namespace
+
+bool Gossip::is_worth_an_entry(const Node& node) const {
+  if (!node.is_peer()) return false;
+  // A stranger has taken the node's address. A peer that has missed the FAIL message still needs the reports.
+  if (node.has(bus::kFlagNoAddr)) return node.failed() && node.owns_slots();
+  return links_->has_link(node) || node.owns_slots();
+}
+
+void Gossip::add_entry(const Node& node, Entries& entries) {
+  if (!node.is_peer() || std::exchange(peers_[node].named_in, heartbeat_number_) == heartbeat_number_) return;
+  const auto seconds = [this](std::optional<Instant> time) {
+    return time ? static_cast<uint32_t>(step_->to_wall(*time).time_since_epoch().count() / 1000) : 0;
+  };
+  const uint16_t hidden = failures_->is_openly_suspected(node) ? 0 : bus::kFlagPfail;
+  entries.push_back({.id = node.id,
+                     .ping_sent_s = seconds(failures_->awaited_since(node)),
+                     .pong_received_s = seconds(failures_->answered_at(node)),
+                     .ip = node.address.ip,
+                     .port = node.address.port,
+                     .bus_port = node.address.bus_port,
+                     .flags = static_cast<uint16_t>(node.flags & ~hidden),
+                     .plain_port = node.address.other_port});
+}
+
+// On the flat bus, a node hears the suspicions about its own shard, and a judge hears those of the other judges.
+void Gossip::add_suspects(const Node* to, Entries& entries) {
+  if (failures_->suspects() == 0) return;
+  size_t questions = 0;
+  for (const Node* n : *nodes_) {
+    if (!n->pfail()) continue;
+    const bool is_told = !is_flat_ || to == nullptr || are_of_one_shard(*n, *to) ||
+                         (voters_.is_judge(*to) &&
+                          (voters_.is_judge(*self_) || are_of_one_shard(*n, *self_) || ++questions <= kMaxQuestions));
+    if (is_told) add_entry(*n, entries);
+  }
+}
+
+Gossip::Entries Gossip::choose_entries(const Node* to) {
+  ++heartbeat_number_;
+  const bool knows_all =
+      is_flat_ && to != nullptr && peers_[*to].digests && peers_[*to].digests->members == digests_.members;
+  const size_t known = nodes_->size();
+  const size_t wanted = knows_all || known <= 2 ? 0 : std::min(known - 2, std::max(kMinEntries, known / kEntryShare));
+  Entries entries;
+  for (size_t tries = 0; tries < wanted * 3 && entries.size() < wanted; ++tries) {
+    const Node* n = (*nodes_)[step_->rng.below(known)];
+    if (n != to && !n->pfail() && is_worth_an_entry(*n)) add_entry(*n, entries);
+  }
+  add_suspects(to, entries);
+  return entries;
+}
+
+// These entries show the receiver of a MEET whether the sender belongs to its own cluster.
+void Gossip::add_slot_owners(Entries& entries) {
+  const size_t limit = entries.size() + kMinEntries;
+  for (const Node* n : *nodes_) {
+    if (entries.size() < limit && n->owns_slots() && is_worth_an_entry(*n)) add_entry(*n, entries);
+  }
+}
+
+// An answer is a judge's report of the failure, or the address at which this node reaches the other one.
+void Gossip::add_answers(const bus::PingBody& ping, Entries& entries) {
+  for (const bus::Gossip& entry : ping.gossip) {
+    if (const Node* n = (entry.flags & kUnreachable) != 0 ? nodes_->find(entry.id) : nullptr) add_entry(*n, entries);
+  }
+}
+
+// A failed node may run at another address, and may not know this node's address either.
+void Gossip::add_questions(Entries& entries) {
+  if (!is_flat_) return;
+  const size_t limit = entries.size() + kMaxQuestions;
+  const size_t first = step_->rng.below(nodes_->size());
+  for (size_t i = 0; i < nodes_->size() && entries.size() < limit; ++i) {
+    const Node& node = *(*nodes_)[(first + i) % nodes_->size()];
+    if (node.failed()) add_entry(node, entries);
+  }
+}
+
+}  // namespace guccho::cluster

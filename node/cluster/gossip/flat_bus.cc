@@ -1,0 +1,190 @@
+// Decides whom this node watches, and notices by the digests that it has missed news.
+#include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/gossip/gossip.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/membership/membership.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/quorum/voter_choice.h"
+#include "node/cluster/quorum/voter_list.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/move_state.h"
+#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/state/voter_register.h"
+
+namespace guccho::cluster {
+namespace {
+
+constexpr Millis kTimePerSweptNode{20};
+constexpr Millis kMaxFormingTime{120'000};
+
+// This is FNV-1a.
+class Digest {
+ public:
+  explicit Digest(const Node& node) { add(node.id.view().substr(0, 16)); }
+  Digest& add(uint64_t number) {
+    value_ = (value_ ^ number) * 0x100000001b3ULL;
+    return *this;
+  }
+  Digest& add(std::string_view text) {
+    for (const char letter : text) add(static_cast<uint8_t>(letter));
+    return add(text.size());
+  }
+  uint64_t value() const { return value_ ^ (value_ >> 32); }
+
+ private:
+  uint64_t value_ = 0xcbf29ce484222325ULL;
+};
+
+// Covers the facts that all peers know once they have heard the node. A failed node cannot be asked for them.
+Digest digest_of_state(const Node& node, ReplOffset offset) {
+  Digest digest(node);
+  if (node.failed()) return digest;
+  if (node.is_primary()) return digest.add(node.config_epoch.value).add(node.slot_count);
+  // CLUSTER SLOTS lists only replicas that have an offset.
+  return digest.add(node.primary != nullptr ? node.primary->id.view() : "").add(offset.value != 0 ? 1 : 0);
+}
+
+}  // namespace
+
+bool Gossip::is_very_large() const {
+  return is_flat_ && nodes_->size() > kMostClassicVoters;
+}
+
+bool Gossip::is_near(const Node& peer) const {
+  return voters_.is_voter(*self_) || voters_.is_voter(peer) || are_of_one_shard(*self_, peer);
+}
+
+bool Gossip::must_watch(const Node& peer) const {
+  if (!is_flat_ || !is_quiet_ || is_near(peer)) return true;
+  // A peer sends digests once it knows this node.
+  if (!peers_[peer].digests || membership_->may_not_know_us(peer) || peer.has(kUnreachable)) return true;
+  return peer.is_primary() && self_->is_primary() && peer.config_epoch == self_->config_epoch;
+}
+
+void Gossip::update_watch(const Node& peer) {
+  if (!std::exchange(peers_[peer].is_watched, must_watch(peer)) && is_watched(peer)) failures_->note_watched(peer);
+}
+
+// Between a voter and a node that is no voter, any message puts the next PING off, since it carries the sender's news.
+// Each of the two still tests its own link every two timeouts.
+Instant Gossip::ping_due_after(const Node& peer, Instant answered_at) const {
+  const Millis half = failures_->timeout_for(peer) / 2;
+  const bool shares_exchange = is_flat_ && is_quiet_ && !peer.has(kUnreachable) &&
+                               voters_.is_voter(*self_) != voters_.is_voter(peer) && !are_of_one_shard(*self_, peer);
+  if (!shares_exchange) return answered_at + half;
+  // The voter waits longer, so that the two PINGs do not cross.
+  const Millis silence = voters_.is_voter(peer) ? half * 4 / 5 : half;
+  return std::min(std::max(answered_at, failures_->heard_at(peer)) + silence, answered_at + 2 * failures_->timeout());
+}
+
+uint64_t Gossip::hash_of_own_facts() const {
+  const Node& self = *self_;
+  Digest digest = digest_of_state(self, data_.replication.offset);
+  digest.add(self.flags & bus::kFlagNoFailover).add(self.shard_id.view()).add(self.hostname).add(self.zone);
+  return digest.add(self.client.ipv4).add(self.client.ipv6).add(self.client.port).add(self.client.tls_port).value();
+}
+
+// Each digest is a sum over the nodes, so their order does not matter.
+void Gossip::update_digests() {
+  digests_ = {.state = electorate_digest(electorate_.list()) + static_cast<uint32_t>(electorate_.list().version)};
+  bool has_older = false;
+  for (const Node* n : *nodes_) {
+    if (n->in_handshake()) continue;
+    digests_.members += static_cast<uint32_t>(Digest(*n).value());
+    digests_.state +=
+        static_cast<uint32_t>(digest_of_state(*n, n == self_ ? data_.replication.offset : n->offset).value());
+    has_older |= n->version.lacks_healing();
+  }
+  const bool was_flat = std::exchange(is_flat_, !has_older && nodes_->size() > config_.most_meshed_nodes);
+  // A change of the voters or of the shards may change whom this node must watch.
+  if (was_flat && (!is_flat_ || step_->changes.urgency() > Urgency::kRefresh)) nodes_->touch_all();
+}
+
+// Each of these tasks waits for nodes that may be neither voters nor in this shard.
+bool Gossip::has_unusual_work() const {
+  const MoveState& m = moves_;
+  const bool moves_slots = !m.migrating.empty() || !m.importing.empty() || !m.leaving.slots.empty() ||
+                           !m.receiving.slots.empty() || !own_.arrival.from.is_null() || !acceptor_.claims().empty();
+  const bool is_joining = lists_.rival.heard && now() - *lists_.rival.heard < kRivalForgotten;
+  const bool lacks_voters = slots_.assigned() == kSlotCount && voters_.no_automatic_failover();
+  const bool doubts_voters = electorate_.unsure() || lacks_voters || is_joining || !acceptor_.votes().empty();
+  // After each move, a slot is unclaimed for a moment. Only a longer time counts.
+  const bool misses_owner = std::ranges::any_of(
+      slots_.unclaimed(), [&](const auto& slot) { return now() - slot.second.since > failures_->timeout(); });
+  return moves_slots || doubts_voters || !data_.loaded || data_.awaiting.active || misses_owner || !m.spare.empty();
+}
+
+// Pings all nodes that are not watched, since this node does not know whose news it has missed.
+void Gossip::sweep() {
+  if (now() < next_sweep_) return;
+  next_sweep_ =
+      now() + std::max({2 * config_.node_timeout, failures_->timeout() / 2, kTimePerSweptNode * std::ssize(*nodes_)});
+  step_->log(LogLevel::kVerbose, "This node may have missed news: asking all nodes.");
+  for (const Node* n : *nodes_) {
+    if (!is_watched(*n) && !failures_->awaited_since(*n)) send_ping(*n);
+  }
+}
+
+// Two digests may differ for as long as news takes to reach both nodes and their next views.
+void Gossip::compare_state(const Node& voter) {
+  Peer& peer = peers_[voter];
+  if (!peer.digests || peer.digests->state == digests_.state) return peer.differs_since.reset();
+  if (!peer.differs_since) peer.differs_since = now();
+  if (now() - *peer.differs_since > failures_->timeout() + config_.view_refresh + nodes_->pace()) sweep();
+}
+
+bool Gossip::has_formed() const {
+  const auto has_role = [](const Node* n) { return !n->is_primary() || n->owns_slots(); };
+  const bool will_choose = has_place(*self_) && !config_.classic_voters && voters_.voter_count() > kMostClassicVoters;
+  return slots_.assigned() == kSlotCount && !will_choose && !electorate_.list().joint &&
+         std::ranges::all_of(*nodes_, has_role);
+}
+
+// A forming cluster is overloaded: each node connects to all others and tells them each change, and all primaries vote.
+void Gossip::review_forming() {
+  if (is_very_large() && slots_.assigned() == 0) {
+    forming_until_ = now() + kMaxFormingTime;
+  } else if (forming_until_ && (now() >= *forming_until_ || !is_very_large() || has_formed())) {
+    forming_until_.reset();
+    nodes_->touch_all();
+  }
+}
+
+void Gossip::tick() {
+  review_forming();
+  if (!is_flat_) return;
+  if (std::exchange(is_quiet_, !has_unusual_work()) && !is_quiet_) nodes_->touch_all();
+  if (announced_facts_ != hash_of_own_facts()) broadcast_pong();
+  if (slots_.assigned() < kSlotCount) sweep();
+}
+
+void Gossip::on_heartbeat(const Node& sender, const bus::Message& m) {
+  const std::optional<bus::Digests>& told = std::get<bus::PingBody>(m.body).extensions.digests;
+  if (std::exchange(peers_[sender].digests, told) && !told) nodes_->touch(sender);
+  if (!is_flat_) return;
+  if (told) membership_->on_digests(sender);
+  links_->end_pause(sender);
+  // The sender's PING may mean that it doubts its link. Then this node's link to the sender may be broken too.
+  const bool is_untested =
+      !failures_->awaited_since(sender) && now() - failures_->last_ping_at(sender) > failures_->timeout();
+  if (m.header.type == bus::MessageType::kPing && !is_watched(sender) && is_untested) send_ping(sender);
+  voters_.is_voter(sender) ? compare_state(sender) : peers_[sender].differs_since.reset();
+}
+
+void Gossip::on_event(const LightMessages& e) {
+  constexpr auto kPlain = static_cast<size_t>(bus::MessageType::kPublish);
+  constexpr auto kShard = static_cast<size_t>(bus::MessageType::kPublishShard);
+  step_->stats.sent[kPlain] += e.sent;
+  step_->stats.received[kPlain] += e.received;
+  step_->stats.sent[kShard] += e.shard_sent;
+  step_->stats.received[kShard] += e.shard_received;
+  step_->changed(Urgency::kRefresh);
+  for (const NodeId& id : e.silent) {
+    if (const Node* n = nodes_->find(id); n != nullptr && !is_watched(*n) && !failures_->awaited_since(*n))
+      send_ping(*n);
+  }
+}
+
+}  // namespace guccho::cluster
