@@ -1,16 +1,11 @@
 // All state of one node. Only member.cc sees it.
 #pragma once
 
-#include "node/cluster/decisions/chosen_voters.h"
 #include "node/cluster/decisions/claims.h"
 #include "node/cluster/decisions/election.h"
 #include "node/cluster/decisions/election_timing.h"
-#include "node/cluster/decisions/electorate.h"
 #include "node/cluster/decisions/epochs.h"
 #include "node/cluster/decisions/failovers.h"
-#include "node/cluster/decisions/forgotten_votes.h"
-#include "node/cluster/decisions/list_adoption.h"
-#include "node/cluster/decisions/next_list.h"
 #include "node/cluster/decisions/reelection.h"
 #include "node/cluster/decisions/voting.h"
 #include "node/cluster/dispatch/claim_messages.h"
@@ -42,7 +37,6 @@
 #include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/queries/siblings.h"
 #include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/quorum/voters.h"
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/generations.h"
 #include "node/cluster/roles/leftovers.h"
@@ -61,6 +55,7 @@
 #include "node/cluster/roles/whole_slots.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/core_state.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 
@@ -97,11 +92,6 @@ struct Core : CoreState {
   Arrivals arrivals{*this};
   Ownership ownership{*this};
   ReplicaMigration replica_migration{*this};
-  ChosenVoters chosen_voters{*this};
-  ForgottenVotes forgotten_votes{*this};
-  NextList next_list{*this};
-  ListAdoption list_adoption{*this};
-  ListAgreement list_agreement{*this};
   Voting voting{*this};
   ElectionTiming election_timing{*this};
   Election elections{*this};

@@ -78,8 +78,6 @@ struct Node {
   mutable std::optional<Instant> orphaned_since;
   mutable bool knows_our_slots = true;
   mutable bus::ShardRoot root;
-  mutable uint64_t promises_of_list = 0;
-  mutable Instant promises_at{};
   mutable NodeIndex view_index = kNoNode;
 
   bool has(uint16_t flag) const { return (flags & flag) != 0; }

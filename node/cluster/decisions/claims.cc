@@ -16,7 +16,6 @@
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/queries/move_checks.h"
-#include "node/cluster/quorum/voters.h"
 #include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/state/candidacy.h"
@@ -24,6 +23,7 @@
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -105,7 +105,7 @@ void Claims::ask_voters(Round& round) {
   if (now() >= round.ask_at() + patience) {
     round.ask_again_at(now() + failures_->repeat_period(kAskForClaimAgain));
     for (const Node* n : *nodes_) {
-      if (n != self_ && (voters_.is_voter(*n) || is_of_shards(*n, claim))) links_->send_claim(*n, Step::kAsk, claim);
+      if (n != self_ && (voters_->is_voter(*n) || is_of_shards(*n, claim))) links_->send_claim(*n, Step::kAsk, claim);
     }
   }
   step_->wake_at(round.ask_at() + patience);
@@ -149,7 +149,7 @@ Step Claims::judge_claim(const bus::Claim& claim) {
     return Step::kRefused;
   }
   give_way(claim);
-  return voters_.is_voter(*self_) && !acceptor_.agree(proposal) ? Step::kAccepted : Step::kNews;
+  return voters_->is_voter(*self_) && !acceptor_.agree(proposal) ? Step::kAccepted : Step::kNews;
 }
 
 std::string Claims::why_not_hand_over(const bus::Claim& claim) {

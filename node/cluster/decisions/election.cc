@@ -14,14 +14,13 @@
 #include "node/cluster/queries/copy_age.h"
 #include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/queries/siblings.h"
-#include "node/cluster/quorum/voters.h"
 #include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/voter_register.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -56,8 +55,8 @@ bool Election::sibling_holds_more() const {
 // Why this replica does not stand. Null: it may.
 const char* Election::reason_not_to_stand() {
   if (incarnations_->is_duplicate()) return "";  // incarnation.cc reports it
-  if (electorate_.unsure()) return "VotesForgotten: what we did as a voter is not known";
-  if (voters_.accepted_small_list()) return "SmallVoterList: a list of fewer than three voters is being agreed on";
+  if (voters_->is_unsure()) return "VotesForgotten: what we did as a voter is not known";
+  if (voters_->accepted_small_list()) return "SmallVoterList: a list of fewer than three voters is being agreed on";
   if (!files_->can_save()) return "StateNotSaved: the epoch of an election could not be written to disk";
   if (election_.is_withdrawn(now()) || acceptor_.claim_about(self_->primary->id) != nullptr) {
     return "ClaimOpen: a move of the primary's slots is being decided";
@@ -72,7 +71,7 @@ const char* Election::reason_not_to_stand() {
   // What it gave up before it died we would not take over: a winner of nothing would follow nobody any more.
   if (const auto slots = slots_.claimed_by(primary); slots == nullptr || slots->empty()) return "";
   if (config_.replica_no_failover) return "FailoverOff: cluster-replica-no-failover is set";
-  if (voters_.no_automatic_failover()) {
+  if (voters_->no_automatic_failover()) {
     return "NoAutomaticFailover: fewer than three voters: only a proof of death (CLUSTER FAILOVER TAKEOVER) may raise "
            "us";
   }
@@ -126,7 +125,7 @@ void Election::ask_again() {
   step_->wake_at(now() + failures_->repeat_period(kAskAgain));
   for (const Node* n : *nodes_) {
     const bool answered = votes_.has_accepted(n->id) || votes_.has_refused(n->id);
-    if (n != self_ && n->is_guccho() && voters_.is_voter(*n) && !answered) send_request(*n);
+    if (n != self_ && n->is_guccho() && voters_->is_voter(*n) && !answered) send_request(*n);
   }
 }
 
@@ -141,17 +140,17 @@ void Election::ask_for_votes() {
   step_->notice(fmt::format("Starting a failover election in epoch {}.", e.epoch().value));
   step_->count("guccho_cluster_elections_started_total");
   // On a voter list we have a vote ourselves: given and saved like any other.
-  if (voters_.votes_by_list() && voters_.is_voter(*self_)) {
+  if (voters_->votes_by_list() && voters_->is_voter(*self_)) {
     acceptor_.vote_for_self();
     votes_.add_acceptance(self_->id);
   }
   step_->wake_at(now() + failures_->repeat_period(kAskAgain));
   for (const Node* n : *nodes_) {
-    if (n != self_ && (!gossip_->is_flat() || voters_.is_voter(*n) || are_of_one_shard(*self_, *n))) send_request(*n);
+    if (n != self_ && (!gossip_->is_flat() || voters_->is_voter(*n) || are_of_one_shard(*self_, *n))) send_request(*n);
   }
   if (!gossip_->is_flat()) return;
   for (const Node* n : election_timing_.next_candidates()) {
-    if (!voters_.is_voter(*n)) send_request(*n);
+    if (!voters_->is_voter(*n)) send_request(*n);
   }
 }
 
@@ -188,10 +187,10 @@ void Election::on_auth_ack(const Node& sender, const bus::Message& m) {
     ownership_.learn_owners(body->ledger);
     acceptor_.inherit_promises(body->ledger);
   }
-  if (!e.has_asked() || !self_->is_replica() || h.current_epoch != e.epoch() || !voters_.is_voter(sender)) return;
+  if (!e.has_asked() || !self_->is_replica() || h.current_epoch != e.epoch() || !voters_->is_voter(sender)) return;
   if (now() - e.start() > election_.deadline())
     return;  // of an election that has expired, perhaps while we were frozen
-  if (voters_.votes_by_list() && (!h.own || !voters_.names_our_list(*h.own))) return;
+  if (voters_->votes_by_list() && (!h.own || !voters_->names_our_list(*h.own))) return;
   if (const auto* body = std::get_if<bus::ClaimBody>(&m.body); body != nullptr && body->witness) {
     if (!votes_.has_accepted(sender.id))
       data_.sightings.push_back({body->witness->primary, now() - body->witness->age});

@@ -10,9 +10,9 @@
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/queries/siblings.h"
-#include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/local_data.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -83,7 +83,7 @@ Millis ElectionTiming::election_delay(uint32_t rank) {
   }
   // A Redis voter must have heard of the FAIL from somebody before our request comes: it is not asked again.
   redis |= std::any_of(nodes_->begin(), nodes_->end(),
-                       [&](const Node* n) { return voters_.is_voter(*n) && n->is_redis() && !n->failed(); });
+                       [&](const Node* n) { return voters_->is_voter(*n) && n->is_redis() && !n->failed(); });
   if (alone && !redis) return Millis{0};
   const Millis first = std::clamp(std::chrono::ceil<Millis>(failures_->round_trip() * 2), kMinFirst, kMaxFirst);
   const Millis base = redis ? kRedisDelay : first;
@@ -94,7 +94,7 @@ Millis ElectionTiming::election_delay(uint32_t rank) {
 // Older voters refuse in silence, so only time tells that an attempt has failed.
 bool ElectionTiming::all_voters_refuse_openly() {
   return std::ranges::none_of(
-      *nodes_, [&](const Node* n) { return n->version.lacks_healing() && voters_.is_voter(*n) && !n->failed(); });
+      *nodes_, [&](const Node* n) { return n->version.lacks_healing() && voters_->is_voter(*n) && !n->failed(); });
 }
 
 // Another shard's election or a move has taken the epoch or a later one. A Redis voter would refuse an early retry.
@@ -102,7 +102,7 @@ bool ElectionTiming::is_outrun() {
   const auto has_taken_it = [&](const Node* n) {
     return is_slot_owner(*n) && n->config_epoch.value >= election_.epoch().value;
   };
-  const auto is_redis_voter = [&](const Node* n) { return voters_.is_voter(*n) && n->is_redis(); };
+  const auto is_redis_voter = [&](const Node* n) { return voters_->is_voter(*n) && n->is_redis(); };
   return now() - election_.start() >= kOutrunAfter && std::ranges::any_of(*nodes_, has_taken_it) &&
          std::ranges::none_of(*nodes_, is_redis_voter);
 }
@@ -116,7 +116,7 @@ void ElectionTiming::end_failed_attempt(const Round& votes) {
     if (!timed_out) step_->mark(Mark::kSplitVote);
     return e.fail(timed_out);
   }
-  const Millis retry = voters_.votes_by_list() ? kListRetry + step_for() * (1 + e.rank()) : 2 * election_.deadline();
+  const Millis retry = voters_->votes_by_list() ? kListRetry + step_for() * (1 + e.rank()) : 2 * election_.deadline();
   if (age > retry || (e.has_asked() && is_outrun())) e.cancel();
 }
 

@@ -8,10 +8,9 @@
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/queries/move_checks.h"
-#include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/voter_register.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -36,7 +35,7 @@ void EpochGrants::take_epoch(ConfigEpoch epoch) {
 }
 
 bool EpochGrants::grant_epoch(const Node& primary, const bus::Claim& claim) {
-  return files_->can_save() && voters_.is_voter(*self_) && !electorate_.unsure() &&
+  return files_->can_save() && voters_->is_voter(*self_) && !voters_->is_unsure() &&
          !acceptor_.agree(Proposal::of_epoch(primary, claim));
 }
 
@@ -66,7 +65,7 @@ void EpochGrants::ask_for_epoch() {
   if (!move_checks_.obstacle_to_claim(claim).empty()) return;
   round_.emplace(static_cast<const Context&>(*this), claim, now() + failures_->repeat_period(kEpochRound));
   for (const Node* n : *nodes_) {
-    if (n != self_ && voters_.is_voter(*n)) links_->send_claim(*n, bus::ClaimBody::Step::kAskEpoch, claim);
+    if (n != self_ && voters_->is_voter(*n)) links_->send_claim(*n, bus::ClaimBody::Step::kAskEpoch, claim);
   }
   count_grants();
 }

@@ -1,7 +1,6 @@
 // CLUSTER FAILOVER, and the orders that a Valkey primary gives on the replication link.
 #include "node/cluster/decisions/failovers.h"
 
-#include "node/cluster/decisions/list_adoption.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/queries/roster_checks.h"
@@ -11,6 +10,7 @@
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/service_state.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 
@@ -18,7 +18,7 @@ Answer Failovers::request_failover(const request::Failover& order) {
   using Mode = request::Failover::Mode;
   const Mode mode = order.mode;
   const Node* primary = self_->primary;
-  if (self_->is_primary() && mode == Mode::kTakeover && list_adoption_.found_list_again()) return "OK";
+  if (self_->is_primary() && mode == Mode::kTakeover && voters_->found_list_again()) return "OK";
   if (self_->is_primary())
     return refuse(Refusal::Kind::kWrongRole, "ERR You should send CLUSTER FAILOVER to a replica");
   if (primary == nullptr)

@@ -16,13 +16,12 @@
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/queries/move_checks.h"
-#include "node/cluster/quorum/voters.h"
 #include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/voter_register.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -52,7 +51,7 @@ bool Reelection::needs_reelection() {
   const auto has_failed = [&](const bus::OpenVote& vote) { return is_for_failed_rival(vote, *self_); };
   const bool has_failed_rival =
       std::ranges::any_of(acceptor_.votes(), has_failed) || (rival_during_move_ && has_failed(*rival_during_move_));
-  return has_failed_rival && !has_live_rival(*self_) && !voters_.no_automatic_failover();
+  return has_failed_rival && !has_live_rival(*self_) && !voters_->no_automatic_failover();
 }
 
 // This node counts although it may have a successor, since a successor would accept no claim about it either.
@@ -60,7 +59,7 @@ bool Reelection::rules_out_claim() const {
   std::vector<NodeId> others(round_->accepted().begin(), round_->accepted().end());
   std::erase_if(others, [&](const NodeId& id) { return claim_holders_.contains(id); });
   Tally voters = round_->count(others, false);
-  if (acceptor_.claim_about(self_->id) == nullptr && !electorate_.unsure()) voters.add(*self_);
+  if (acceptor_.claim_about(self_->id) == nullptr && !voters_->is_unsure()) voters.add(*self_);
   return voters.prevents_majority();
 }
 
@@ -106,7 +105,7 @@ void Reelection::win() {
 }
 
 Step Reelection::judge_reelection(const Node& primary, const bus::Claim& claim) {
-  if (!files_->can_save() || !voters_.is_voter(*self_) || electorate_.unsure() || voters_.accepted_small_list())
+  if (!files_->can_save() || !voters_->is_voter(*self_) || voters_->is_unsure() || voters_->accepted_small_list())
     return Step::kNews;
   if (claim.to != primary.id || has_live_rival(primary)) return Step::kNews;
   const std::optional<Objection> objection = acceptor_.agree(Proposal::of_reelection(primary, claim));
@@ -142,7 +141,7 @@ void Reelection::run() {
   if (now() < round_->ask_at()) return;
   round_->ask_again_at(now() + failures_->repeat_period(kAskForReelectionAgain));
   for (const Node* n : *nodes_) {
-    if (voters_.is_voter(*n) && n->version.knows_healing())
+    if (voters_->is_voter(*n) && n->version.knows_healing())
       links_->send_claim(*n, Step::kAskReelection, round_->subject());
   }
 }

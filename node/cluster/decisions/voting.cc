@@ -9,8 +9,7 @@
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/proposal.h"
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/voter_register.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 
@@ -22,7 +21,8 @@ std::string Voting::reason_to_refuse(const Node& sender, const bus::Header& h) {
   if (sender.primary == nullptr) return "I don't know its master";
   const Node& primary = *sender.primary;
   if (&primary == self_ ? !force : (!primary.failed() && !force)) return "its master is up";
-  if (h.own && !voters_.may_elect_for(primary, h.own->electorate_tag)) return "its master counts by another voter list";
+  if (h.own && !voters_->may_elect_for(primary, h.own->electorate_tag))
+    return "its master counts by another voter list";
   if (h.own && failures_->has_served_within(primary, sender, std::chrono::seconds(h.own->needed_silence_s))) {
     return "its master has served without it for longer than cluster-replica-validity-factor allows";
   }
@@ -45,13 +45,13 @@ void Voting::report_refusal(const Node& sender, const bus::Header& h, std::strin
 
 // May we vote for this candidate at all? Both must count by the same voters, or two majorities need not meet.
 bool Voting::same_electorate(const bus::Header& h) {
-  if (electorate_.unsure()) return false;
-  if (!voters_.votes_by_list()) return self_->is_primary() && self_->owns_slots();
+  if (voters_->is_unsure()) return false;
+  if (!voters_->votes_by_list()) return self_->is_primary() && self_->owns_slots();
   // A Redis replica counts primaries, and its majority need not meet one of the list. With it in the cluster they will
   // vote soon (electorate.cc).
   if (!h.own) return false;
-  if (voters_.accepted_small_list()) return false;
-  return voters_.is_voter(*self_) && voters_.names_our_list(*h.own);
+  if (voters_->accepted_small_list()) return false;
+  return voters_->is_voter(*self_) && voters_->names_our_list(*h.own);
 }
 
 void Voting::on_auth_request(const Node& sender, const bus::Message& request) {
@@ -61,7 +61,7 @@ void Voting::on_auth_request(const Node& sender, const bus::Message& request) {
   sender.stood_at = now();
   if (body != nullptr) acceptor_.learn_rosters(body->ledger);
   if (!same_electorate(h)) {
-    if (voters_.is_voter(*self_)) report_refusal(sender, h, "it counts by other voters, or ours are not certain");
+    if (voters_->is_voter(*self_)) report_refusal(sender, h, "it counts by other voters, or ours are not certain");
     return;
   }
   const auto vote = [&] {

@@ -5,13 +5,11 @@
 #include "node/cluster/decisions/election.h"
 #include "node/cluster/decisions/epochs.h"
 #include "node/cluster/decisions/reelection.h"
-#include "node/cluster/gossip/gossip.h"
-#include "node/cluster/links/links.h"
 #include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/quorum/voters.h"
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/roster.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -24,7 +22,7 @@ void ClaimMessages::on_claim_message(const Node& sender, const bus::Message& m) 
   const auto& body = std::get<bus::ClaimBody>(m.body);
   const bool was_owner = is_slot_owner(*self_);
   ownership_.learn_owners(body.ledger);
-  const bool became_voter = !was_owner && is_slot_owner(*self_) && voters_.votes_by_primaries();
+  const bool became_voter = !was_owner && is_slot_owner(*self_) && voters_->votes_by_primaries();
   if (body.step == Step::kPromises || became_voter) acceptor_.inherit_promises(body.ledger);
   switch (body.step) {
     case Step::kNews:
@@ -37,12 +35,9 @@ void ClaimMessages::on_claim_message(const Node& sender, const bus::Message& m) 
     case Step::kAskReelection:
       return reelection_.on_reelection_request(sender, body.claim);
     case Step::kPromises:
-      sender.promises_of_list = m.header.own ? m.header.own->electorate_tag : 0;
-      sender.promises_at = now();
-      break;
+      return voters_->on_promises(sender, m.header);
     case Step::kAskPromises:
-      links_->send_claim(sender, Step::kPromises);
-      return gossip_->send_ping(sender);
+      return voters_->on_promises_request(sender);
     case Step::kAsk:
       return claims_.on_claim_request(sender, body.claim);
     case Step::kAccepted:

@@ -3,7 +3,6 @@
 
 #include "node/cluster/decisions/claims.h"
 #include "node/cluster/decisions/election.h"
-#include "node/cluster/decisions/electorate.h"
 #include "node/cluster/decisions/failovers.h"
 #include "node/cluster/decisions/reelection.h"
 #include "node/cluster/dispatch/packet.h"
@@ -37,6 +36,7 @@
 #include "node/cluster/roles/roots.h"
 #include "node/cluster/roles/roster.h"
 #include "node/cluster/roles/shard_moves.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -57,6 +57,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
 
  void Dispatcher::restore(const PersistedData& stored) {
    files_->restore(stored);
+   voters_->restore(stored);
    acceptor_.restore(stored);
    snapshots_.publish_view();
  }
@@ -89,7 +90,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
    visit_peers();
    manual_failovers_.tick();
    recovery_.tick();
-   list_agreement_.tick();
+   voters_->tick();
    ownership_.release_unclaimed();
    ownership_.review_spare_keys();
    move_news_.tick();

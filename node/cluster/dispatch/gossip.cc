@@ -1,13 +1,13 @@
 // Gossip on its way in: what a known node says about others, and the extensions of its heartbeat.
 #include "node/cluster/dispatch/gossip.h"
 
-#include "node/cluster/decisions/list_adoption.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/roles/recovery.h"
 #include "node/cluster/roles/roots.h"
 #include "node/cluster/roles/roster.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 
@@ -36,7 +36,7 @@ void GossipIntake::on_extensions(const Node& sender, const bus::Extensions& x) {
     membership_->on_generation(sender, x);
     recovery_.on_generation(sender);
   }
-  if (x.voters && list_adoption_.knows_history_of(sender, *x.voters)) list_adoption_.on_voter_list(sender, *x.voters);
+  if (x.voters) voters_->on_voter_list(sender, *x.voters);
   membership_->on_forgotten(sender, x.forgotten);
 }
 

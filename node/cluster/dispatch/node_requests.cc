@@ -19,7 +19,7 @@
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/voter_register.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -85,15 +85,11 @@ Answer NodeRequests::handle(const request::Reset& r) {
   }
   data_.awaiting = AwaitingTakeover();
   data_.restart = RestartCheck();
-  lists_.proposal = ElectorateProposal();
-  // The cluster and its voter list are left; the generation goes on counting, as long as the name is kept. Who meets
-  // the cluster again under that name has forgotten what it did there as a voter.
-  const bool forgets = !r.hard && (own_.forgot || electorate_.list().version != 0);
-  own_ = OwnRecords{.generation = own_.generation, .forgot = forgets};
+  own_ = OwnRecords{.generation = own_.generation};
   nodes_->set_shard_id(*self_, step_->rng.node_id());
-  electorate_ = VoterRegister({.unsure = forgets});
+  voters_->reset(r.hard);
   acceptor_.reset(r.hard);
-  lists_.forgot_at = now();
+
   if (r.hard) {
     nodes_->set_config_epoch(*self_, ConfigEpoch());
     membership_->take_new_id();

@@ -3,7 +3,6 @@
 
 #include "node/cluster/decisions/claims.h"
 #include "node/cluster/decisions/election.h"
-#include "node/cluster/decisions/electorate.h"
 #include "node/cluster/decisions/epochs.h"
 #include "node/cluster/decisions/reelection.h"
 #include "node/cluster/decisions/voting.h"
@@ -22,6 +21,7 @@
 #include "node/cluster/roles/roster.h"
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/state/slot_owners.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -198,7 +198,7 @@ void Packets::on_event(const MessageReceived& e) {
       links_->on_publish(*e.message);
       break;
     case MessageType::kElectorate:
-      list_agreement_.on_electorate_message(*sender, std::get<bus::ElectorateBody>(e.message->body));
+      voters_->on_ballot(*sender, std::get<bus::ElectorateBody>(e.message->body));
       break;
     case MessageType::kClaim:
       claim_messages_.on_claim_message(*sender, *e.message);

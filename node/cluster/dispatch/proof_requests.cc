@@ -5,15 +5,12 @@
 
 #include "node/cluster/decisions/election.h"
 #include "node/cluster/decisions/failovers.h"
-#include "node/cluster/decisions/list_adoption.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/quorum/tally.h"
-#include "node/cluster/quorum/voters.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/node_facts.h"
-#include "node/cluster/state/voter_register.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -33,31 +30,11 @@ Answer ProofRequests::handle(const request::ElectOnProof& r) {
   return failovers_.request_failover({.mode = request::Failover::Mode::kForce, .accepts_loss = true});
 }
 
-// A voter that is linked from here is alive, whatever the proof says.
-bool ProofRequests::majority_has_ended(const std::vector<NodeId>& ended) {
-  Tally gone = voters_.tally();
-  for (const Node* n : *nodes_) {
-    if (n != self_ && !links_->is_open(*n) && std::ranges::find(ended, n->id) != ended.end()) gone.add(*n);
-  }
-  for (const NodeId& id : electorate_.list().voters) {
-    if (std::ranges::count(ended, id) != 0 && !nodes_->contains(id)) gone.add_forgotten(id);
-  }
-  return gone.prevents_majority();
-}
-
-Answer ProofRequests::handle(const request::DropVoters& r) {
-  if (!is_slot_owner(*self_) || !voters_.votes_by_list())
-    return refuse(Kind::kWrongRole, "ERR This node is no primary with a list of voters");
-  if (!majority_has_ended(r.ended)) return refuse(Kind::kVoteNeeded, "ERR A majority of the voters may be left");
-  list_adoption_.drop_voters(r.ended);
-  return "OK";
-}
-
 Answer ProofRequests::handle(const request::TakeoverOnProof& r) {
   if (!is_replica_of(r.node))
     return refuse(Kind::kWrongRole, fmt::format("ERR This node is not a replica of {}", r.node.view()));
-  const bool by_vote = !voters_.no_automatic_failover();
-  if (by_vote && !majority_has_ended(r.ended_voters)) {
+  const bool by_vote = !voters_->no_automatic_failover();
+  if (by_vote && !voters_->majority_has_ended(r.ended_voters)) {
     return refuse(Kind::kVoteNeeded, "ERR A vote decides here: the cluster has three or more voters");
   }
   if (links_->is_open(*self_->primary))
@@ -71,7 +48,7 @@ Answer ProofRequests::handle(const request::TakeoverOnProof& r) {
              fmt::format("Taking over from {}: a supervisor has proof of its death.", r.node.view()));
   roles_.bump_epoch_without_consensus();
   roles_.take_over("Takeover on proof of death: this node is the primary now.");
-  if (by_vote && voters_.votes_by_list()) list_adoption_.drop_voters(r.ended_voters);
+  if (by_vote && voters_->votes_by_list()) voters_->drop_voters(r.ended_voters);
   return "OK";
 }
 

@@ -1,8 +1,6 @@
 // The orders of an operator that has proof of a node's end.
 #pragma once
 
-#include <vector>
-
 #include "node/cluster/context.h"
 
 namespace guccho::cluster {
@@ -18,7 +16,6 @@ class ProofRequests : Context {
 
  private:
   bool is_replica_of(const NodeId& primary) const;
-  bool majority_has_ended(const std::vector<NodeId>& ended);
 };
 
 }  // namespace guccho::cluster

@@ -13,7 +13,7 @@
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/voter_register.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 
@@ -75,13 +75,7 @@ void Reports::first_step() {
   }
   if (!moves_.dropped.empty()) files_->save_nodes_conf();
   moves_.dropped.clear();
-  lists_.forgot_at = now();
-  if (electorate_.unsure()) {
-    step_->notice(
-        "VotesForgotten: what this node did as a voter is not known. It votes for nobody, and nobody can elect it, "
-        "until "
-        "others have shown that nothing depends on that.");
-  }
+  voters_->start();
   membership_->announce_self();
 }
 

@@ -8,6 +8,7 @@
 #include "node/cluster/queries/fitness.h"
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/shard_moves.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -46,8 +47,8 @@ void Requests::on_event(const ClientRequest& e) {
         if constexpr (std::is_same_v<Asked, request::HandOver>) {
           return claims_.begin_hand_over(e.id, r.claim);
         } else {
-          return ask_handler(r, *membership_, *failures_, node_requests_, slot_requests_, proof_requests_, whole_slots_,
-                             arrivals_);
+          return ask_handler(r, *membership_, *failures_, *voters_, node_requests_, slot_requests_, proof_requests_,
+                             whole_slots_, arrivals_);
         }
       },
       e.request);

@@ -9,11 +9,10 @@
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/voter_register.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 
@@ -122,13 +121,13 @@ void Snapshots::publish_view() {
   v.cluster_ok = service_.state_ok;
   v.lone = membership_->is_lone();
   v.down_reason = service_.down_reason;
-  v.size = voters_.census().size;
-  v.slots_pfail = voters_.census().slots_pfail;
-  v.slots_fail = voters_.census().slots_fail;
-  v.electorate = {.primaries = !voters_.votes_by_list(),
-                  .voters = electorate_.list(),
-                  .no_automatic_failover = voters_.no_automatic_failover()};
-  v.electorate.is_voter = voters_.is_voter(*self_);
+  v.size = voters_->census().size;
+  v.slots_pfail = voters_->census().slots_pfail;
+  v.slots_fail = voters_->census().slots_fail;
+  v.electorate = {.primaries = !voters_->votes_by_list(),
+                  .voters = voters_->list(),
+                  .no_automatic_failover = voters_->no_automatic_failover()};
+  v.electorate.is_voter = voters_->is_voter(*self_);
   v.placement = self_->placement;
   v.shard_waits = service_.shard_waits;
   v.held = own_.held;

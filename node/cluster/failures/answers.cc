@@ -5,7 +5,7 @@
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/quorum/voters.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -117,9 +117,9 @@ void FailureDetector::spread_late_answer(const Node& peer) {
   const bool is_of_shard = are_of_one_shard(*self_, peer);
   const bool tells = is_slot_owner(peer) && spreads_news_of(peer);
   // This primary may be the node that is cut off. It must notice that as soon as the voters do.
-  const bool asks = is_slot_owner(*self_) && (!gossip_->is_flat() || voters_.is_voter(peer) || is_of_shard);
+  const bool asks = is_slot_owner(*self_) && (!gossip_->is_flat() || voters_->is_voter(peer) || is_of_shard);
   for (const Node* judge : *nodes_) {
-    if (judge == &peer || !voters_.is_judge(*judge)) continue;
+    if (judge == &peer || !voters_->is_judge(*judge)) continue;
     if (tells) links_->send_note(*judge, {HealthNote::Kind::kLateAnswer, peer.id, delay});
     if (asks) ask_now(*judge, delay);
   }

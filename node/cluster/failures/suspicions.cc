@@ -6,7 +6,7 @@
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/invariant.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/quorum/voters.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -41,7 +41,7 @@ void FailureDetector::start() {
 
 // All nodes notice a killed process at once. On the flat bus, only the judges and the peer's shard tell the others.
 bool FailureDetector::spreads_news_of(const Node& peer) const {
-  return !gossip_->is_flat() || voters_.is_judge(*self_) || are_of_one_shard(*self_, peer);
+  return !gossip_->is_flat() || voters_->is_judge(*self_) || are_of_one_shard(*self_, peer);
 }
 
 // The suspect's replicas and the judges hear of a suspicion at once, so a failover does not wait for a heartbeat.
@@ -52,7 +52,7 @@ void FailureDetector::push_suspicion(const Node& suspect) {
   }
   size_t pushed = 0;
   for (const Node* n : *nodes_) {
-    if (n == self_ || n->primary == &suspect || n->has(kUnreachable) || !voters_.is_judge(*n)) continue;
+    if (n == self_ || n->primary == &suspect || n->has(kUnreachable) || !voters_->is_judge(*n)) continue;
     gossip_->push_news(*n);
     if (++pushed == kMaxJudgesPushed) break;
   }
@@ -90,7 +90,7 @@ bool FailureDetector::is_valid(const Report& report) const {
 size_t FailureDetector::count_reports(const Node& about) const {
   return static_cast<size_t>(std::ranges::count_if(peers_[about].reports, [&](const Report& report) {
     const Node* judge = nodes_->find(report.judge);
-    return is_valid(report) && judge != nullptr && voters_.is_judge(*judge);
+    return is_valid(report) && judge != nullptr && voters_->is_judge(*judge);
   }));
 }
 
@@ -106,7 +106,7 @@ bool FailureDetector::erase_report(const Node& about, const NodeId& judge) {
 
 void FailureDetector::on_gossip(const Node& sender, const Node& about, const bus::Gossip& entry) {
   const bool is_accused = (entry.flags & kUnreachable) != 0;
-  if (voters_.is_judge(sender)) {
+  if (voters_->is_judge(sender)) {
     if (erase_report(about, sender.id) != is_accused) {
       step_->log(LogLevel::kVerbose,
                  is_accused
@@ -130,8 +130,8 @@ void FailureDetector::mark_failed(const Node& peer) {
 void FailureDetector::fail_if_agreed(const Node& peer) {
   if (!is_openly_suspected(peer)) return;
   std::erase_if(peers_[peer].reports, [&](const Report& report) { return !is_valid(report); });
-  const size_t agreeing = count_reports(peer) + (voters_.is_judge(*self_) ? 1 : 0);
-  if (agreeing < voters_.judges_needed()) return;
+  const size_t agreeing = count_reports(peer) + (voters_->is_judge(*self_) ? 1 : 0);
+  if (agreeing < voters_->judges_needed()) return;
   mark_failed(peer);
   step_->notice(fmt::format("Marking node {} as failed: a majority agrees.", peer.id.view()));
   if (spreads_news_of(peer)) links_->broadcast(bus::MessageType::kFail, bus::FailBody{peer.id});

@@ -1,7 +1,7 @@
 // The timeouts of the bus. They grow while a large cluster forms or is overloaded (docs/internals/flat-bus.md).
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
-#include "node/cluster/quorum/voters.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -23,7 +23,7 @@ Millis FailureDetector::timeout() const {
 
 // A primary that is cut off must stop serving before the voters can replace it.
 Millis FailureDetector::timeout_for(const Node& peer) const {
-  const bool guards_writes = !gossip_->is_forming() && is_slot_owner(*self_) && voters_.is_voter(peer);
+  const bool guards_writes = !gossip_->is_forming() && is_slot_owner(*self_) && voters_->is_voter(peer);
   return guards_writes ? config_.node_timeout : timeout();
 }
 

@@ -9,7 +9,7 @@
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/roots.h"
 #include "node/cluster/state/candidacy.h"
-#include "node/cluster/state/voter_register.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -78,7 +78,7 @@ void StateFiles::on_event(const DiskStatus& e) {
       fmt::format("StateNotSaved: {}. This node serves on. It neither votes nor stands for election until it can save.",
                   e.error));
   election_.cancel();
-  lists_.proposal.active = false;
+  voters_->abandon_proposal();
 }
 
 void StateFiles::schedule_delayed_writes() {
@@ -125,7 +125,7 @@ void StateFiles::write_state_file() {
   state.shard_members = shard_members();
   state.shards = saved_shards_ = shards_to_remember();
   state.roots = roots_.roots_to_store();
-  state.electorate = electorate_.state();
+  voters_->store(state);
   acceptor_.store(state);
   step_->fx.persist.add({.kind = PersistFile::Kind::kOwn, .text = print_own_file(state)});
 }

@@ -2,7 +2,7 @@
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/quorum/voters.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -45,8 +45,8 @@ void Gossip::add_suspects(const Node* to, Entries& entries) {
   for (const Node* n : *nodes_) {
     if (!n->pfail()) continue;
     const bool is_told = !is_flat_ || to == nullptr || are_of_one_shard(*n, *to) ||
-                         (voters_.is_judge(*to) &&
-                          (voters_.is_judge(*self_) || are_of_one_shard(*n, *self_) || ++questions <= kMaxQuestions));
+                         (voters_->is_judge(*to) &&
+                          (voters_->is_judge(*self_) || are_of_one_shard(*n, *self_) || ++questions <= kMaxQuestions));
     if (is_told) add_entry(*n, entries);
   }
 }

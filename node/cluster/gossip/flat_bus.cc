@@ -5,13 +5,12 @@
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/quorum/voter_choice.h"
-#include "node/cluster/quorum/voter_list.h"
-#include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/voter_register.h"
+#include "node/cluster/voters/voter_choice.h"
+#include "node/cluster/voters/voter_list.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -49,11 +48,11 @@ Digest digest_of_state(const Node& node, ReplOffset offset) {
 }  // namespace
 
 bool Gossip::is_very_large() const {
-  return is_flat_ && nodes_->size() > kMostClassicVoters;
+  return is_flat_ && nodes_->size() > kMaxClassicVoters;
 }
 
 bool Gossip::is_near(const Node& peer) const {
-  return voters_.is_voter(*self_) || voters_.is_voter(peer) || are_of_one_shard(*self_, peer);
+  return voters_->is_voter(*self_) || voters_->is_voter(peer) || are_of_one_shard(*self_, peer);
 }
 
 bool Gossip::must_watch(const Node& peer) const {
@@ -72,10 +71,10 @@ void Gossip::update_watch(const Node& peer) {
 Instant Gossip::ping_due_after(const Node& peer, Instant answered_at) const {
   const Millis half = failures_->timeout_for(peer) / 2;
   const bool shares_exchange = is_flat_ && is_quiet_ && !peer.has(kUnreachable) &&
-                               voters_.is_voter(*self_) != voters_.is_voter(peer) && !are_of_one_shard(*self_, peer);
+                               voters_->is_voter(*self_) != voters_->is_voter(peer) && !are_of_one_shard(*self_, peer);
   if (!shares_exchange) return answered_at + half;
   // The voter waits longer, so that the two PINGs do not cross.
-  const Millis silence = voters_.is_voter(peer) ? half * 4 / 5 : half;
+  const Millis silence = voters_->is_voter(peer) ? half * 4 / 5 : half;
   return std::min(std::max(answered_at, failures_->heard_at(peer)) + silence, answered_at + 2 * failures_->timeout());
 }
 
@@ -88,7 +87,7 @@ uint64_t Gossip::hash_of_own_facts() const {
 
 // Each digest is a sum over the nodes, so their order does not matter.
 void Gossip::update_digests() {
-  digests_ = {.state = electorate_digest(electorate_.list()) + static_cast<uint32_t>(electorate_.list().version)};
+  digests_ = {.state = electorate_digest(voters_->list()) + static_cast<uint32_t>(voters_->list().version)};
   bool has_older = false;
   for (const Node* n : *nodes_) {
     if (n->in_handshake()) continue;
@@ -107,9 +106,10 @@ bool Gossip::has_unusual_work() const {
   const MoveState& m = moves_;
   const bool moves_slots = !m.migrating.empty() || !m.importing.empty() || !m.leaving.slots.empty() ||
                            !m.receiving.slots.empty() || !own_.arrival.from.is_null() || !acceptor_.claims().empty();
-  const bool is_joining = lists_.rival.heard && now() - *lists_.rival.heard < kRivalForgotten;
-  const bool lacks_voters = slots_.assigned() == kSlotCount && voters_.no_automatic_failover();
-  const bool doubts_voters = electorate_.unsure() || lacks_voters || is_joining || !acceptor_.votes().empty();
+
+  const bool lacks_voters = slots_.assigned() == kSlotCount && voters_->no_automatic_failover();
+  const bool doubts_voters =
+      voters_->is_unsure() || lacks_voters || voters_->yields_to_rival() || !acceptor_.votes().empty();
   // After each move, a slot is unclaimed for a moment. Only a longer time counts.
   const bool misses_owner = std::ranges::any_of(
       slots_.unclaimed(), [&](const auto& slot) { return now() - slot.second.since > failures_->timeout(); });
@@ -137,8 +137,8 @@ void Gossip::compare_state(const Node& voter) {
 
 bool Gossip::has_formed() const {
   const auto has_role = [](const Node* n) { return !n->is_primary() || n->owns_slots(); };
-  const bool will_choose = has_place(*self_) && !config_.classic_voters && voters_.voter_count() > kMostClassicVoters;
-  return slots_.assigned() == kSlotCount && !will_choose && !electorate_.list().joint &&
+  const bool will_choose = has_place(*self_) && !config_.classic_voters && voters_->voter_count() > kMaxClassicVoters;
+  return slots_.assigned() == kSlotCount && !will_choose && !voters_->list().joint &&
          std::ranges::all_of(*nodes_, has_role);
 }
 
@@ -170,7 +170,7 @@ void Gossip::on_heartbeat(const Node& sender, const bus::Message& m) {
   const bool is_untested =
       !failures_->awaited_since(sender) && now() - failures_->last_ping_at(sender) > failures_->timeout();
   if (m.header.type == bus::MessageType::kPing && !is_watched(sender) && is_untested) send_ping(sender);
-  voters_.is_voter(sender) ? compare_state(sender) : peers_[sender].differs_since.reset();
+  voters_->is_voter(sender) ? compare_state(sender) : peers_[sender].differs_since.reset();
 }
 
 void Gossip::on_event(const LightMessages& e) {

@@ -5,7 +5,7 @@
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/state/local_data.h"
-#include "node/cluster/state/voter_register.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -41,7 +41,7 @@ bus::Extensions Gossip::extensions_for(const Node* to) const {
   if (!to->is_guccho()) return x;
   if (data_.loaded) x.generation = copies_.own_generation_info();
   if (x.generation && !to->version.knows_claims()) x.generation->boot = 0;
-  if (electorate_.list().version != 0 && can_read(*to, electorate_.list())) x.voters = electorate_.list();
+  if (voters_->list().version != 0 && can_read(*to, voters_->list())) x.voters = voters_->list();
   if (self_->placement != bus::Placement()) x.placement = self_->placement;
   if (to->version.knows_healing()) x.digests = digests_;
   if (to->version.knows_histories()) x.history = copies_.history_info_for(*to);

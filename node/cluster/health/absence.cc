@@ -11,10 +11,9 @@
 #include "node/cluster/links/health_note.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/quorum/tally.h"
-#include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/service_state.h"
-#include "node/cluster/state/voter_register.h"
+#include "node/cluster/voters/tally.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -44,7 +43,7 @@ void Presence::on_event(const WasAbsent& e) {
   for (const Node* n : *nodes_) {
     if (n == self_ || n->in_handshake()) continue;
     n->asked_ping = n->pings_sent + 1;  // this one, or the first on the link's successor
-    if (voters_.is_voter(*n)) gossip_->send_ping(*n);
+    if (voters_->is_voter(*n)) gossip_->send_ping(*n);
   }
   stalls_.note_absence(now(), e.duration, config_.node_timeout);
   if (!stalls_.is_excessive(config_.node_timeout)) return;
@@ -55,19 +54,19 @@ void Presence::on_event(const WasAbsent& e) {
 void Presence::check_presence() {
   if (!service_.absence.active) return;
   // Who owns nothing answers nothing of its own; and where nobody can be elected, nobody was.
-  if (!self_->is_primary() || !self_->owns_slots() || voters_.decides_nothing_without_us()) return confirm();
-  Tally present = voters_.tally();
-  Tally steady = voters_.tally();
+  if (!self_->is_primary() || !self_->owns_slots() || voters_->decides_nothing_without_us()) return confirm();
+  Tally present = voters_->tally();
+  Tally steady = voters_->tally();
   bool newer_epoch = false;
   for (const Node* n : *nodes_) {
     const bool has_answered =
-        n == self_ ? !electorate_.unsure() : !n->in_handshake() && n->pongs_received >= n->asked_ping;
-    if (!has_answered || !voters_.is_voter(*n)) continue;
+        n == self_ ? !voters_->is_unsure() : !n->in_handshake() && n->pongs_received >= n->asked_ping;
+    if (!has_answered || !voters_->is_voter(*n)) continue;
     present.add(*n);
-    if (voters_.is_steady_voter(*n)) steady.add(*n);
+    if (voters_->is_steady_voter(*n)) steady.add(*n);
     newer_epoch |= n->epoch_answered > service_.absence.epoch;
   }
-  if (!voters_.meets_every_majority(present, steady)) return;
+  if (!voters_->meets_every_majority(present, steady)) return;
   const Instant until = service_.absence.since + std::clamp(config_.node_timeout, kMinWait, kMaxWait);
   // Who was silent for T may have been replaced, and the news of it is given the same time.
   if ((newer_epoch || service_.absence.long_enough) && now() < until) return step_->wake_at(until);

@@ -6,8 +6,8 @@
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/health/relief.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/service_state.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 
@@ -48,7 +48,7 @@ void PortProbes::ask_judges(const Node& primary) {
   counts_until_ = now() + failures_->probe_timeout() + config_.node_timeout / 2;
   reporters_.clear();
   for (const Node* n : *nodes_) {
-    if (n == &primary || !voters_.is_judge(*n)) continue;
+    if (n == &primary || !voters_->is_judge(*n)) continue;
     n == self_ ? begin_probe(primary, *n)
                : links_->send_note(*n, {.kind = HealthNote::Kind::kProbePorts, .about = primary.id});
   }
@@ -85,9 +85,9 @@ void PortProbes::on_port_open() {
 
 void PortProbes::on_port_closed(const Node& judge, const HealthNote& note) {
   const Node* primary = self_->primary;
-  if (primary == nullptr || primary->id != note.about || now() >= counts_until_ || !voters_.is_judge(judge)) return;
+  if (primary == nullptr || primary->id != note.about || now() >= counts_until_ || !voters_->is_judge(judge)) return;
   reporters_.insert(judge.id);
-  if (reporters_.size() >= voters_.judges_needed()) reliefs_.offer(ReliefCause::kPortClosed);
+  if (reporters_.size() >= voters_->judges_needed()) reliefs_.offer(ReliefCause::kPortClosed);
 }
 
 void PortProbes::note_probe_result(LinkId link, bool is_open) {

@@ -4,10 +4,10 @@
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/service_state.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -19,10 +19,10 @@ constexpr Millis kLeastShownWait{2000};
 
 std::string_view ShardWaits::wait_of_primary() {
   const MemberState& m = members_;
-  if (!voters_.census().meets_every_majority) return "NoMajority";
+  if (!voters_->census().meets_every_majority) return "NoMajority";
   if (data_.awaiting.active) return own_.outdated ? "FilesOutdated" : "AwaitingReplica";
   if (m.rule.closed || !std::ranges::all_of(m.awaited, &MemberState::Awaited::keeps_up)) {
-    return voters_.reaches_quorum() ? "RosterUnconfirmed" : "NoMajority";
+    return voters_->reaches_quorum() ? "RosterUnconfirmed" : "NoMajority";
   }
   const bool gives_slots = std::ranges::count(acceptor_.claims(), self_->id, &bus::Claim::from) != 0;
   return gives_slots ? "MoveUndecided" : "";
@@ -31,7 +31,7 @@ std::string_view ShardWaits::wait_of_primary() {
 std::string_view ShardWaits::wait_of_replica() {
   const Node* primary = self_->primary;
   if (primary == nullptr || !primary->owns_slots() || !primary->has(bus::kFlagPfail | bus::kFlagFail)) return {};
-  if (!voters_.reaches_quorum()) return "NoMajority";
+  if (!voters_->reaches_quorum()) return "NoMajority";
   if (!primary->failed()) return {};
   const std::string_view obstacle = election_.last_obstacle() != nullptr ? election_.last_obstacle() : "NotElected";
   return obstacle.substr(0, obstacle.find(':'));

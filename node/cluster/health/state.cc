@@ -5,10 +5,10 @@
 
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/incarnations/incarnations.h"
-#include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -25,14 +25,14 @@ constexpr Millis kMaxRejoin{5000};
 DownReason Availability::judge() {
   // Without slot owners at all there is nothing to serve, as in Redis. Looked at first: the wait after a partition is
   // due whatever else was wrong meanwhile.
-  const bool minority = !voters_.census().meets_every_majority;
+  const bool minority = !voters_->census().meets_every_majority;
   // While nobody owned slots there was nothing to be replaced in: a cluster that is just formed serves at once.
-  if (minority && voters_.census().has_voters) service_.minority_since = now();
+  if (minority && voters_->census().has_voters) service_.minority_since = now();
   if (!data_.loaded) return DownReason::kLoading;
   if (incarnations_->is_duplicate()) return DownReason::kDuplicate;
   if (data_.awaiting.active) return DownReason::kAwaitingTakeover;
   if (data_.restart.waits) return DownReason::kAskingReplicas;
-  if (config_.require_full_coverage && (slots_.assigned() < kSlotCount || voters_.census().slots_fail > 0))
+  if (config_.require_full_coverage && (slots_.assigned() < kSlotCount || voters_->census().slots_fail > 0))
     return DownReason::kUncovered;
   return minority ? DownReason::kMinority : DownReason::kNone;
 }
@@ -55,9 +55,9 @@ bool Availability::must_wait() {
 }
 
 void Availability::update() {
-  if (step_->changes.urgency() == Urgency::kNow || !voters_.census().counted_at ||
-      now() - *voters_.census().counted_at >= nodes_->pace())
-    voters_.count_cluster();
+  if (step_->changes.urgency() == Urgency::kNow || !voters_->census().counted_at ||
+      now() - *voters_->census().counted_at >= nodes_->pace())
+    voters_->update_census();
   DownReason reason = judge();
   if (reason == DownReason::kNone && must_wait()) reason = DownReason::kRejoining;
   if (reason != service_.down_reason) {

@@ -2,13 +2,12 @@
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/quorum/voter_list.h"
-#include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/voter_register.h"
+#include "node/cluster/voters/voter_list.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 
@@ -23,12 +22,12 @@ bus::OwnHeader Links::make_own_header(const Node* to) const {
                      .disputes_slots = to != nullptr && membership_->disputes_slots_of(*to)};
   if (to == nullptr || !to->is_guccho()) return own;
   own.meant = true;
-  own.by_list = voters_.votes_by_list();
-  own.electorate_tag = electorate_tag(electorate_.list());
-  if (electorate_.list().version == 0) return own;
-  own.electorate_digest = electorate_digest(electorate_.list());
-  own.list_accepted = voters_.may_have_accepted();
-  own.unsure = electorate_.unsure();
+  own.by_list = voters_->votes_by_list();
+  own.electorate_tag = electorate_tag(voters_->list());
+  if (voters_->list().version == 0) return own;
+  own.electorate_digest = electorate_digest(voters_->list());
+  own.list_accepted = voters_->may_have_accepted();
+  own.unsure = voters_->is_unsure();
   return own;
 }
 

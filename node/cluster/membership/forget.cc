@@ -1,15 +1,14 @@
 // Removes nodes from the cluster. The checks and texts of CLUSTER FORGET are those of redis-server 7.0.
 #include <fmt/core.h>
 
-#include "node/cluster/decisions/list_adoption.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/slot_owners.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 
@@ -38,7 +37,7 @@ void Membership::forget(const Node& node, Micros ban) {
   bans_[node.id] = now() + ban;
   gossip_->send_farewell(node);
   remove(node);
-  list_adoption_.report_lost_voters();
+  voters_->report_lost_voters();
 }
 
 Answer Membership::handle(const request::Forget& r) {
@@ -49,7 +48,7 @@ Answer Membership::handle(const request::Forget& r) {
   if (node == nullptr) return refuse_unknown(r.node);
   if (node == self_) return refuse(kNamesSelf, "ERR I tried hard but I can't forget myself...");
   if (self_->is_replica() && self_->primary == node) return refuse(kPeerInUse, "ERR Can't forget my master!");
-  if (list_adoption_.is_vote_needed(*node)) {
+  if (voters_->is_vote_needed(*node)) {
     return refuse(kVoteNeeded,
                   "ERR The voter list cannot be changed without this node's vote: forget those that are gone first, or "
                   "try again when the others answer");
@@ -62,9 +61,9 @@ Answer Membership::handle(const request::Forget& r) {
 // Returns true if the judges that answer could not agree on a FAIL.
 bool Membership::are_judges_too_few() const {
   const auto present = std::ranges::count_if(*nodes_, [&](const Node* n) {
-    return (n == self_ || (links_->is_open(*n) && !n->has(kUnreachable))) && voters_.is_judge(*n);
+    return (n == self_ || (links_->is_open(*n) && !n->has(kUnreachable))) && voters_->is_judge(*n);
   });
-  return static_cast<size_t>(present) < voters_.judges_needed();
+  return static_cast<size_t>(present) < voters_->judges_needed();
 }
 
 Answer Membership::handle(const request::ForgetOnProof& r) {
@@ -96,7 +95,7 @@ void Membership::on_forgotten(const Node& sender, const std::vector<bus::Forgott
     const auto ban = std::min(std::chrono::seconds(entry.ttl_s), kForgetBan);
     // A MEET after the FORGET is the administrator's newer wish.
     if (peers_[*node].met_at >= now() - (kForgetBan - ban) - std::chrono::seconds(1)) continue;
-    if (list_adoption_.is_vote_needed(*node)) continue;  // The next heartbeat repeats the entry.
+    if (voters_->is_vote_needed(*node)) continue;  // The next heartbeat repeats the entry.
     forget(*node, ban);
     files_->save_now();
   }

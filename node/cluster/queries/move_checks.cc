@@ -6,14 +6,14 @@
 #include "node/cluster/links/links.h"
 #include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/quorum/round.h"
-#include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/move_state.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 
 bool MoveChecks::can_confirm(const Node& from, const Node& to) const {
   return std::ranges::none_of(*nodes_, [&](const Node* n) {
-    return n->version.lacks_claims() && (voters_.is_voter(*n) || n == &to || n->primary == &from || n->primary == &to);
+    return n->version.lacks_claims() && (voters_->is_voter(*n) || n == &to || n->primary == &from || n->primary == &to);
   });
 }
 

@@ -1,8 +1,7 @@
 // How a round takes answers in and counts them.
 #include "node/cluster/quorum/round.h"
 
-#include "node/cluster/quorum/voters.h"
-#include "node/cluster/state/voter_register.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 
@@ -10,12 +9,12 @@ Round::Round(const Context& context, bus::Claim subject, Instant ask_at)
     : context_(&context), subject_(std::move(subject)), ask_at_(ask_at) {}
 
 bool Round::is_current() const {
-  return electorate_tag_ == electorate_tag(context_->electorate_.list());
+  return electorate_tag_ == electorate_tag(context_->voters_->list());
 }
 
 void Round::add(std::vector<NodeId>& answers, const NodeId& voter) {
   if (!is_current()) {
-    electorate_tag_ = electorate_tag(context_->electorate_.list());
+    electorate_tag_ = electorate_tag(context_->voters_->list());
     accepted_.clear();
     refused_.clear();
   }
@@ -37,7 +36,7 @@ void Round::note_answer(const Node& sender, const bus::Message& message) {
     if (std::ranges::count(told_.claims, claim) == 0) told_.claims.push_back(claim);
   }
   const bus::OwnHeader own = message.header.own.value_or(bus::OwnHeader());
-  const Voters& voters = context_->voters_;
+  const Voters& voters = *context_->voters_;
   const bool same_voters = voters.votes_by_list() ? voters.names_our_list(own) : !own.by_list;
   if (!own.meant || own.unsure || !same_voters) return;
   add(body.step == bus::ClaimBody::Step::kRefused ? refused_ : accepted_, sender.id);
@@ -53,19 +52,19 @@ bool Round::has_refused(const NodeId& voter) const {
 
 Tally Round::count(std::span<const NodeId> voters, bool with_self) const {
   const Acceptor& acceptor = context_->acceptor_;
-  Tally tally = context_->voters_.tally();
+  Tally tally = context_->voters_->tally();
   const auto add_voter = [&](const NodeId& id) {
     const Node* voter = context_->nodes_->find(id);
     if (voter == nullptr) return;
     tally.add(*voter, acceptor.may_be_deposed(id, acceptor.votes()) || acceptor.may_be_deposed(id, told_.votes));
   };
   std::ranges::for_each(voters, add_voter);
-  if (with_self && !context_->electorate_.unsure()) add_voter(context_->self_->id);
+  if (with_self && !context_->voters_->is_unsure()) add_voter(context_->self_->id);
   return tally;
 }
 
 bool Round::depends_on_doubtful_voters() const {
-  Tally all = context_->voters_.tally();
+  Tally all = context_->voters_->tally();
   for (const NodeId& id : accepted()) {
     if (const Node* voter = context_->nodes_->find(id)) all.add(*voter);
   }
@@ -76,7 +75,7 @@ bool Round::is_split() const {
   if (refused().empty()) return false;
   std::vector<NodeId> present;
   for (const Node* n : *context_->nodes_) {
-    if (!n->has(kUnreachable) && context_->voters_.is_voter(*n)) present.push_back(n->id);
+    if (!n->has(kUnreachable) && context_->voters_->is_voter(*n)) present.push_back(n->id);
   }
   if (!count(present, false).is_majority()) return false;
   std::erase_if(present, [this](const NodeId& id) { return has_refused(id); });

@@ -10,7 +10,7 @@
 
 #include "node/cluster/context.h"
 #include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/quorum/tally.h"
+#include "node/cluster/voters/tally.h"
 
 namespace guccho::cluster {
 

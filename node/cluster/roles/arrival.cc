@@ -11,7 +11,6 @@
 #include "node/cluster/links/links.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/quorum/voters.h"
 #include "node/cluster/roles/leftovers.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/roles/shard_moves.h"
@@ -20,6 +19,7 @@
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -59,7 +59,7 @@ void Arrivals::ask_for_outcome() {
     if (moves_.arrival.query == 0) moves_.arrival.query = step_->rng.next() | 1U;
     const bus::Claim query = query_of();
     for (const Node* n : *nodes_) {
-      if (n != self_ && (n->id == query.from || voters_.is_voter(*n))) {
+      if (n != self_ && (n->id == query.from || voters_->is_voter(*n))) {
         links_->send_claim(*n, bus::ClaimBody::Step::kQuery, query);
       }
     }

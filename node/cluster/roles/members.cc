@@ -12,10 +12,10 @@
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/quorum/tally.h"
-#include "node/cluster/quorum/voters.h"
 #include "node/cluster/roles/roster.h"
 #include "node/cluster/state/local_data.h"
+#include "node/cluster/voters/tally.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -84,13 +84,13 @@ bool InSyncReplicas::gathers_members(const std::vector<bus::Roster::Entry>& memb
 
 // A roster that only a minority stores would keep a good replica from its election, and let no reply go.
 bool InSyncReplicas::reaches_majority() {
-  return !service_.absence.active && voters_.reaches_quorum();
+  return !service_.absence.active && voters_->reaches_quorum();
 }
 
 // If this primary's inbound ports are closed, voters would store a roster without the replica, and their confirmation
 // would never arrive. The replica could not be elected then. So the voters must first get through on their own links.
 bool InSyncReplicas::voters_get_through() {
-  Tally heard = voters_.tally();
+  Tally heard = voters_->tally();
   for (const Node* n : *nodes_) {
     if (n == self_ || now() - failures_->heard_inbound_at(*n) < config_.node_timeout / 2) heard.add(*n);
   }
@@ -98,7 +98,7 @@ bool InSyncReplicas::voters_get_through() {
   if (now() < members_.query_at) return false;
   members_.query_at = now() + failures_->repeat_period(kMarkPeriod);
   for (const Node* n : *nodes_) {
-    if (voters_.is_voter(*n)) links_->send_claim(*n, bus::ClaimBody::Step::kQuery);
+    if (voters_->is_voter(*n)) links_->send_claim(*n, bus::ClaimBody::Step::kQuery);
   }
   return false;
 }
@@ -109,7 +109,7 @@ bool InSyncReplicas::ask_judges_about_port() {
   for (const Node* n : *nodes_) {
     if (n == self_ || !links_->is_reachable(*n) || !n->version.knows_health_notes()) continue;
     if (n->primary == self_) links_->send_note(*n, {.kind = HealthNote::Kind::kPortFails, .about = self_->id});
-    if (!voters_.is_judge(*n)) continue;
+    if (!voters_->is_judge(*n)) continue;
     links_->send_note(*n, {.kind = HealthNote::Kind::kProbePorts, .about = self_->id});
     has_asked = true;
   }

@@ -28,6 +28,7 @@
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/node_facts.h"
 #include "node/cluster/state/service_state.h"
+#include "node/cluster/voters/voters.h"
 #include "node/timelines/comparison.h"
 
 namespace guccho::cluster {
@@ -175,7 +176,7 @@ bool Recovery::turn_to_members() {
   if (roster == nullptr) {
     // This node may have lost its own file. The voters answer with the newest roster.
     const bool has_forgotten =
-        own_.forgot && config_.acknowledge_replica && acceptor_.rosters().of(self_->id) == nullptr;
+        voters_->has_forgotten() && config_.acknowledge_replica && acceptor_.rosters().of(self_->id) == nullptr;
     if (has_forgotten) acceptor_.void_rosters_of(self_->id, ConfigEpoch());
     return has_forgotten;
   }
@@ -346,7 +347,7 @@ Answer Recovery::accept_loss() {
   if (!data_.awaiting.active)
     return refuse(Refusal::Kind::kNoLoss, "ERR This node is not waiting for a takeover of data that it lost");
   serve_what_we_have("An administrator accepted the loss of the data that this primary held.", true);
-  service_.alone_by_order = true;
+  voters_->note_alone_by_order();
   return "OK";
 }
 

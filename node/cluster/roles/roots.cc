@@ -9,14 +9,14 @@
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/move_checks.h"
-#include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/move_state.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 
 bool Roots::must_store_root(const Node& primary) {
-  return &primary == &self_->shard_primary() || (primary.owns_slots() && voters_.is_voter(*self_));
+  return &primary == &self_->shard_primary() || (primary.owns_slots() && voters_->is_voter(*self_));
 }
 
 void Roots::set_root(const Node& primary, const bus::ShardRoot& root) {

@@ -10,7 +10,7 @@
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/queries/roster_checks.h"
-#include "node/cluster/quorum/voters.h"
+#include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 namespace {
@@ -39,7 +39,7 @@ void Rosters::ask_for_missed_rosters() {
   if (primary == nullptr || !primary->failed() || roster_checks_.is_member()) return;
   if (!config_.acknowledge_replica && acceptor_.rosters().of(primary->id) == nullptr) return;
   for (const Node* n : *nodes_) {
-    if (voters_.is_voter(*n)) links_->send_claim(*n, bus::ClaimBody::Step::kQuery);
+    if (voters_->is_voter(*n)) links_->send_claim(*n, bus::ClaimBody::Step::kQuery);
   }
 }
 
@@ -90,7 +90,7 @@ void Rosters::pursue_roster() {
   if (now() < round.ask_at()) return;
   round.ask_again_at(now() + failures_->repeat_period(kAskForRosterAgain));
   for (const Node* n : *nodes_) {
-    if (n == self_ || !n->version.knows_claims() || (!voters_.is_voter(*n) && n->primary != self_)) continue;
+    if (n == self_ || !n->version.knows_claims() || (!voters_->is_voter(*n) && n->primary != self_)) continue;
     // A voter that has answered may have news that make its answer count.
     if (!confirmed_ || !round.has_accepted(n->id)) links_->send_claim(*n, bus::ClaimBody::Step::kAskRoster);
   }

@@ -4,11 +4,7 @@
 namespace guccho::cluster {
 
 CoreState::CoreState(Config settings, const PersistedData& stored, Rng rng)
-    : config(std::move(settings)),
-      step{.rng = rng},
-      nodes(step, stored),
-      own(stored.own),
-      electorate(stored.own.electorate) {
+    : config(std::move(settings)), step{.rng = rng}, nodes(step, stored), own(stored.own) {
   const auto restore_move = [this](const PersistedNode::Moving& m, std::map<uint16_t, NodeId>& by_slot) {
     if (!nodes.contains(m.peer)) return moves.dropped.push_back(m);
     by_slot[m.slot.value] = m.peer;

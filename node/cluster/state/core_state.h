@@ -10,7 +10,6 @@
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
-#include "node/cluster/state/voter_register.h"
 
 namespace guccho::cluster {
 
@@ -25,8 +24,6 @@ struct CoreState {
   const Node* self = &nodes.self();
   SlotOwners slots{step.now, step.changes, nodes};
   OwnRecords own;
-  VoterRegister electorate;
-  ListState lists;
   LocalData data;
   MoveState moves;
   ManualFailover manual;

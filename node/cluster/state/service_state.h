@@ -65,7 +65,6 @@ struct ServiceState {
   std::string_view shard_waits;  // see shard_wait.cc
 
   bool started_as_primary = false;        // and nothing has changed that since
-  bool alone_by_order = false;            // an administrator said that nobody else holds what we lost
   std::optional<Instant> minority_since;  // last time we could not reach a majority
   std::optional<Instant> served_until;    // the last time that this process served slots
   Absence absence;

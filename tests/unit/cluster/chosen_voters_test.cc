@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "node/cluster/persisted.h"
-#include "node/cluster/quorum/voter_choice.h"
+#include "node/cluster/voters/voter_choice.h"
 #include "tests/unit/cluster/fabric.h"
 
 namespace guccho::cluster {
@@ -102,7 +102,7 @@ TEST_F(ChosenVoters, TheListOutlivesARestartWithoutZones) {
 
 TEST_F(ChosenVoters, MorePrimariesThanAListHoldsGoThereAndBack) {
   form(33, "abcabcabcabcabcabcabcabcabcabcabc");
-  EXPECT_EQ(f.view(0).electorate.voters.voters.size(), kMostChosenVoters);
+  EXPECT_EQ(f.view(0).electorate.voters.voters.size(), kMaxChosenVoters);
   f.peers[7].redis = true;
   EXPECT_TRUE(f.run_until([&] { return f.view(0).electorate.primaries; }));
 }

@@ -1,5 +1,5 @@
 // Who votes, and how the voter list changes.
-#include "node/cluster/quorum/voter_list.h"
+#include "node/cluster/voters/voter_list.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

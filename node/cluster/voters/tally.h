@@ -3,7 +3,7 @@
 #pragma once
 
 #include "node/cluster/common/node.h"
-#include "node/cluster/quorum/voter_list.h"
+#include "node/cluster/voters/voter_list.h"
 
 namespace guccho::cluster {
 

@@ -1,5 +1,5 @@
 // The names of a voter list, and the rule by which it may change.
-#include "node/cluster/quorum/voter_list.h"
+#include "node/cluster/voters/voter_list.h"
 
 #include <algorithm>
 #include <iterator>
@@ -44,8 +44,7 @@ bool is_one_change(const bus::VoterList& from, const bus::VoterList& to, const s
   if (to.version != from.version + 1 || to.founder != from.founder || to.voters.empty()) return false;
   if (from.joint) return !to.joint && to.voters == from.voters;
   if (to.joint) return from.primaries || to.voters == from.voters;
-  // From the slot-owning primaries to a list: exactly those primaries. From a list to the primaries: the list was
-  // brought to that set first.
+  // A change between the slot owners and a list leaves the voters as they are.
   if (from.primaries) return !to.primaries && to.voters == slot_owners;
   if (to.primaries) return to.voters == from.voters;
   if (from.voters.size() == 1 &&

@@ -1,12 +1,12 @@
 // The choice depends on the nominees alone, so every proposer steers towards the same list.
-#include "node/cluster/quorum/voter_choice.h"
+#include "node/cluster/voters/voter_choice.h"
 
 #include <algorithm>
 #include <map>
 #include <tuple>
 #include <utility>
 
-#include "node/cluster/quorum/voter_list.h"
+#include "node/cluster/voters/voter_list.h"
 
 namespace guccho::cluster {
 namespace {
@@ -22,7 +22,7 @@ std::string_view place_of(const Nominee& nominee, FailureDomain domain) {
 size_t longest_list(const std::vector<const Nominee*>& nominees, FailureDomain domain) {
   Seats offered;
   for (const Nominee* nominee : nominees) ++offered[place_of(*nominee, domain)];
-  for (size_t size = kMostChosenVoters; size >= kMinVoters; size -= 2) {
+  for (size_t size = kMaxChosenVoters; size >= kMinVoters; size -= 2) {
     size_t seats = 0;
     for (const auto& [place, count] : offered) seats += std::min(count, size / 2);
     if (seats >= size) return size;

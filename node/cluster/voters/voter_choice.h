@@ -11,10 +11,10 @@
 namespace guccho::cluster {
 
 // Each voter syncs a file for each election and each slot move.
-inline constexpr size_t kMostChosenVoters = 15;
+inline constexpr size_t kMaxChosenVoters = 15;
 // Each voter watches all nodes. Above this number, a list is worth its price even if it protects against no shared
 // failure.
-inline constexpr size_t kMostClassicVoters = 32;
+inline constexpr size_t kMaxClassicVoters = 32;
 
 struct Nominee {
   NodeId id;

@@ -1,0 +1,155 @@
+// Steers the list towards voters in different zones, and back to the classic voters when a node needs those.
+#include <set>
+#include <tuple>
+
+#include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/voters/list_planner.h"
+#include "node/cluster/voters/voter_list.h"
+#include "node/cluster/voters/voters.h"
+
+namespace guccho::cluster {
+namespace {
+
+// A new list cancels the elections that are under way, so the target must have been stable for this long.
+constexpr Millis kTargetSettles{1000};
+// A failed voter keeps its seat for this many node timeouts.
+constexpr int kSeatKept = 10;
+
+}  // namespace
+
+bool ListPlanner::has_seat(const Node& node) const {
+  return voters_->votes_by_list() && is_on_list(list(), node.id);
+}
+
+bool ListPlanner::holds_our_list(const Node& node) const {
+  return &node == self_ ||
+         (node.generation_heard && links_->is_reachable(node) && !node.own.unsure && voters_->names_our_list(node.own));
+}
+
+// The slot owners of the other cluster have a list of their own, or are so many that they adopt no list.
+bool ListPlanner::has_joined_another_cluster() const {
+  size_t without_list = 0;
+  for (const Node* n : *nodes_) {
+    if (!is_slot_owner(*n) || !n->own.meant) continue;
+    if (voters_->has_another_founder(*n)) return true;
+    without_list += n->own.electorate_tag == 0 ? 1 : 0;
+  }
+  return list().chosen && voters_->wants_primaries() && 2 * without_list >= voters_->slot_owner_count();
+}
+
+bool ListPlanner::needs_classic_voters() const {
+  const auto needs = [](const Node* n) { return n->version.lacks_healing() || n->placement.wants_classic; };
+  return std::ranges::any_of(*nodes_, needs) || has_joined_another_cluster();
+}
+
+// A shard without slots gets no seat, since its nodes are about to be removed, perhaps all at once.
+VoterChoice ListPlanner::choose() const {
+  std::vector<Nominee> nominees;
+  for (const Node* n : *nodes_) {
+    const bool is_away = !links_->is_reachable(*n);
+    if (!has_place(*n) || !(is_away ? has_seat(*n) : primary_or_self(*n).owns_slots())) continue;
+    nominees.push_back({n->id, n->zone, n->placement.machine, is_slot_owner(*n), is_away});
+  }
+  return choose_voters(nominees);
+}
+
+bool ListPlanner::has_settled(const VoterChoice& choice) {
+  if (std::exchange(target_, choice.voters) != choice.voters) target_since_ = now();
+  return !target_.empty() && now() - target_since_ >= kTargetSettles;
+}
+
+// A voter whose place is unknown here may be the one that keeps the balance.
+bool ListPlanner::may_worsen_balance(const VoterChoice& choice) const {
+  std::set<std::string_view> zones;
+  bool knows_all_places = true;
+  for (const Node* n : *nodes_) {
+    if (!n->zone.empty()) zones.insert(n->zone);
+    knows_all_places &= !has_seat(*n) || has_place(*n);
+  }
+  return !knows_all_places && choice.survives < (zones.size() > 1 ? FailureDomain::kZone : FailureDomain::kMachine);
+}
+
+// Returns true if an election is under way, or if an unreachable voter may return soon.
+bool ListPlanner::is_unsettled() const {
+  return std::ranges::any_of(*nodes_, [&](const Node* n) {
+    if (links_->is_reachable(*n)) return n->own.stands;
+    return has_seat(*n) && !(n->failed() && failures_->failed_for(*n) > kSeatKept * config_.node_timeout);
+  });
+}
+
+bus::VoterList ListPlanner::joint_list(std::vector<NodeId> voters) const {
+  bus::VoterList next = next_version(true);
+  next.voters = std::move(voters);
+  next.joint = true;
+  return next;
+}
+
+// Adds the node to the list, or removes it.
+bus::VoterList ListPlanner::with_seat_changed(const NodeId& id) const {
+  bus::VoterList next = next_version(true);
+  if (std::erase(next.voters, id) == 0) add_voter(next, id);
+  return next;
+}
+
+// Additions and removals take turns. A voter is added where the fewest are, and removed where the most are.
+ListPlanner::Plan ListPlanner::step_towards(const std::vector<NodeId>& target) const {
+  const bool adds = list().voters.size() <= target.size();
+  std::vector<const Node*> due;
+  for (const Node* n : *nodes_) {
+    const bool is_wanted = std::ranges::binary_search(target, n->id);
+    if (is_wanted != has_seat(*n) && is_wanted == adds && (!adds || holds_our_list(*n))) due.push_back(n);
+  }
+  if (due.empty()) return std::nullopt;
+  const auto surplus = [&](const Node* n) {
+    size_t in_zone = 0;
+    size_t on_machine = 0;
+    for (const NodeId& id : list().voters) {
+      in_zone += nodes_->find(id)->zone == n->zone ? 1 : 0;
+      on_machine += nodes_->find(id)->placement.machine == n->placement.machine ? 1 : 0;
+    }
+    return std::tuple(!links_->is_reachable(*n), in_zone, on_machine);
+  };
+  return with_seat_changed((adds ? std::ranges::min(due, {}, surplus) : std::ranges::max(due, {}, surplus))->id);
+}
+
+ListPlanner::Plan ListPlanner::keep_chosen() {
+  const std::vector<NodeId>& voters = list().voters;
+  const auto forgotten = std::ranges::find_if(voters, [&](const NodeId& id) { return !nodes_->contains(id); });
+  // A list that is about to become small takes any node first.
+  if (voters.size() - (forgotten != voters.end() ? 1 : 0) < kMinVoters) {
+    if (voters.size() <= 1) return next_classic_list();
+    for (const Node* n : *nodes_) {
+      if (!has_seat(*n) && holds_our_list(*n)) return with_seat_changed(n->id);
+    }
+    return nodes_->size() > voters.size() ? Plan() : next_classic_list();
+  }
+  if (forgotten != voters.end()) return with_seat_changed(*forgotten);
+  const VoterChoice choice = choose();
+  if (!has_settled(choice) || is_unsettled() || may_worsen_balance(choice)) return std::nullopt;
+  return step_towards(choice.voters);
+}
+
+ListPlanner::Plan ListPlanner::return_to_classic() {
+  if (voters_->is_small_list() || has_joined_another_cluster()) return next_classic_list();
+  size_t present = 0;
+  for (const Node* n : *nodes_) {
+    // An older voter knows no joint list, so the list must pass to the slot owners one voter at a time.
+    if (n->version.lacks_healing() && (has_seat(*n) || is_slot_owner(*n))) return next_classic_list();
+    present += is_slot_owner(*n) && holds_our_list(*n) ? 1 : 0;
+  }
+  if (!voters_->wants_primaries()) return next_version(false);
+  // If the running slot owners are no majority, the chosen voters must first replace the failed ones.
+  return 2 * present > voters_->slot_owner_count() ? joint_list(list().voters) : keep_chosen();
+}
+
+bool ListPlanner::may_begin_to_choose() {
+  if (!has_place(*self_) || slots_.assigned() < kSlotCount || needs_classic_voters()) return false;
+  const VoterChoice choice = choose();
+  const bool is_better = choice.survives != FailureDomain::kNode || voters_->voter_count() > kMaxClassicVoters;
+  return has_settled(choice) && is_better &&
+         std::ranges::all_of(*nodes_, [&](const Node* n) { return n->in_handshake() || holds_our_list(*n); });
+}
+
+}  // namespace guccho::cluster

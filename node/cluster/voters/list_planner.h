@@ -1,0 +1,55 @@
+// A part of Voters that says which list should come next. It only proposes, and each voter checks the step.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "node/cluster/context.h"
+#include "node/cluster/voters/voter_choice.h"
+
+namespace guccho::cluster {
+
+class ListPlanner : Context {
+ public:
+  using Context::Context;
+
+  // One proposer at a time keeps ballots from competing. Safety does not depend on that.
+  bool is_proposer() const;
+  // Returns nullopt if the list should stay as it is.
+  std::optional<bus::VoterList> next_list();
+  // All nodes answer and know chosen voters, and their places have allowed a useful list for a while.
+  bool may_begin_to_choose();
+
+ private:
+  using Plan = std::optional<bus::VoterList>;
+
+  const bus::VoterList& list() const;
+  bus::VoterList next_version(bool is_chosen) const;
+
+  // classic_voters.cc
+  Plan next_classic_list() const;
+  Plan yield_to_rival() const;
+  bool may_add_newcomers() const;
+  bool must_wait_for_owners() const;
+
+  // chosen_voters.cc
+  bool has_seat(const Node& node) const;
+  bool holds_our_list(const Node& node) const;
+  bool has_joined_another_cluster() const;
+  bool needs_classic_voters() const;
+  VoterChoice choose() const;
+  bool has_settled(const VoterChoice& choice);
+  bool may_worsen_balance(const VoterChoice& choice) const;
+  bool is_unsettled() const;
+  bus::VoterList joint_list(std::vector<NodeId> voters) const;
+  bus::VoterList with_seat_changed(const NodeId& id) const;
+  Plan step_towards(const std::vector<NodeId>& target) const;
+  Plan keep_chosen();
+  Plan return_to_classic();
+
+  // The voters that this node would choose, and since when.
+  std::vector<NodeId> target_;
+  Instant target_since_{};
+};
+
+}  // namespace guccho::cluster

@@ -1,0 +1,121 @@
+// Who votes by the list that this node holds, and which voters make a majority.
+#include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/voters/voters.h"
+
+namespace guccho::cluster {
+
+// A single Redis replica is enough. It counts its votes by the slot owners, whose majority need not meet the list's.
+bool Voters::wants_primaries() const {
+  return slot_owner_count() >= kMinVoters || std::ranges::any_of(*nodes_, [](const Node* n) {
+           return n->is_redis() && (n->is_replica() || n->owns_slots());
+         });
+}
+
+bool Voters::accepted_small_list() const {
+  return votes_by_list() && decides_by_vote(list()) && saved_.accepted.version > list().version &&
+         !decides_by_vote(saved_.accepted);
+}
+
+bool Voters::no_automatic_failover() const {
+  return votes_by_list() ? is_small_list() || accepted_small_list() : slot_owner_count() < kMinVoters;
+}
+
+bool Voters::decides_nothing_without_us() const {
+  return is_small_list() && is_on_list(list(), self_->id) && !may_have_accepted();
+}
+
+bool Voters::is_voter(const Node& node) const {
+  return (votes_by_list() && is_on_list(list(), node.id)) || (votes_by_primaries() && is_slot_owner(node));
+}
+
+bool Voters::is_judge(const Node& node) const {
+  return votes_by_list() && !is_small_list() ? is_on_list(list(), node.id) : is_slot_owner(node);
+}
+
+// Older releases send no digest.
+bool Voters::names_our_list(const bus::OwnHeader& own) const {
+  return own.electorate_tag == electorate_tag(list()) &&
+         (own.electorate_digest == 0 || own.electorate_digest == electorate_digest(list()));
+}
+
+bool Voters::has_our_founder(const Node& node) const {
+  return holds_version_of(node, list());
+}
+
+bool Voters::has_another_founder(const Node& node) const {
+  return &node != self_ && node.own.electorate_tag != 0 && !has_our_founder(node);
+}
+
+bool Voters::is_steady_voter(const Node& node) const {
+  return &node == self_ ? !may_have_accepted() : names_our_list(node.own) && !node.own.list_accepted;
+}
+
+bool Voters::may_elect_for(const Node& primary, uint64_t candidate_tag) const {
+  const uint64_t tag = primary.own.electorate_tag;
+  if (tag != 0 && same_founder(tag, candidate_tag)) return true;
+  // A primary that has been silent since this process started gets the benefit of the doubt.
+  return votes_by_list() ? !primary.own.meant && !primary.is_redis() : !primary.own.by_list;
+}
+
+Tally Voters::tally() const {
+  return {list(),
+          {.votes = votes_by_list(), .size = list().voters.size()},
+          {.votes = votes_by_primaries(), .size = slot_owner_count()}};
+}
+
+size_t Voters::slot_owner_count() const {
+  update_census();
+  return census_.size;
+}
+
+std::vector<NodeId> Voters::slot_owners() const {
+  std::vector<NodeId> owners;
+  for (const Node* n : *nodes_) {
+    if (is_slot_owner(*n)) owners.push_back(n->id);
+  }
+  return owners;
+}
+
+bool Voters::reaches_quorum() const {
+  Tally reached = tally();
+  for (const Node* n : *nodes_) {
+    if (links_->is_reachable(*n)) reached.add(*n);
+  }
+  return reached.is_majority();
+}
+
+// On a list, half of an even number of voters is enough, since the other half can elect nobody. That holds only for
+// steady voters. A voter that has accepted a shorter list may be part of a smaller majority.
+bool Voters::meets_every_majority(const Tally& heard, const Tally& steady) const {
+  return heard.is_majority() || (!votes_by_primaries() && !may_have_accepted() && steady.prevents_majority());
+}
+
+// This node of a small cluster has lost its list. The others may have replaced it by that list.
+bool Voters::may_be_replaced_unseen() const {
+  return is_unsure() && list().version == 0 && !is_alone_by_order_ && slot_owner_count() < kMinVoters &&
+         nodes_->size() >= kMinVoters;
+}
+
+void Voters::update_census() const {
+  if (census_.version == step_->changes.version()) return;
+  census_ = {.version = step_->changes.version(), .counted_at = now()};
+  for (const Node* n : *nodes_) {
+    if (is_slot_owner(*n)) ++census_.size;
+    if (n->failed()) census_.slots_fail = static_cast<uint16_t>(census_.slots_fail + n->slot_count);
+    if (n->pfail()) census_.slots_pfail = static_cast<uint16_t>(census_.slots_pfail + n->slot_count);
+  }
+  Tally heard = tally();
+  Tally steady = tally();
+  for (const Node* n : *nodes_) {
+    if (n->has(kUnreachable) || failures_->lacks_our_answer(*n) || !is_voter(*n)) continue;
+    if (votes_by_list() && n == self_ && is_unsure()) continue;
+    heard.add(*n);
+    if (votes_by_list() && is_steady_voter(*n)) steady.add(*n);
+  }
+  const bool is_blind = may_be_replaced_unseen();
+  census_.has_voters = is_blind || voter_count() > 0;
+  census_.meets_every_majority = !is_blind && meets_every_majority(heard, steady);
+}
+
+}  // namespace guccho::cluster
