@@ -93,9 +93,9 @@ struct Context {
   Pointer<FailureDetector> failures_;
   Pointer<Incarnations> incarnations_;
   Pointer<Voters> voters_;
+  Pointer<Acceptor> acceptor_;
 
   // No protocol owns these parts and rules yet.
-  Acceptor& acceptor_;
   MoveChecks& move_checks_;
   RosterChecks& roster_checks_;
   Copies& copies_;

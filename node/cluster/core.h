@@ -1,6 +1,7 @@
 // All state of one node. Only member.cc sees it.
 #pragma once
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/decisions/claims.h"
 #include "node/cluster/decisions/election.h"
 #include "node/cluster/decisions/election_timing.h"
@@ -36,7 +37,6 @@
 #include "node/cluster/queries/move_checks.h"
 #include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/queries/siblings.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/generations.h"
 #include "node/cluster/roles/leftovers.h"

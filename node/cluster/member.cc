@@ -24,7 +24,7 @@ Context::Context(Core& core)
       failures_(&core.failures),
       incarnations_(&core.incarnations),
       voters_(&core.voters),
-      acceptor_(core.acceptor),
+      acceptor_(&core.acceptor),
       move_checks_(core.move_checks),
       roster_checks_(core.roster_checks),
       copies_(core.copies),

@@ -1,4 +1,4 @@
-// A model of the acceptor (node/cluster/quorum) for spin. docs/internals/acceptor.md says what it covers.
+// A model of the acceptor (node/cluster/acceptor) for spin. docs/internals/acceptor.md says what it covers.
 //
 // The primary P owns one slot, and has the replicas A and B. T is the primary of another shard. Each proposal below
 // may begin once. A voter may answer it at any later time or never, which covers lost and late messages.
@@ -61,7 +61,7 @@ byte dead;     // voters, for check_progress()
 #define Reelection(k) (k == REELECTION)
 #define Claim(k) (k == CLAIM)
 #define Epoch(k) (k == EPOCH)
-#define Roster(k) (k >= ROSTER_P)
+#define InSyncSet(k) (k >= ROSTER_P)
 
 // --- the obstacles, as in obstacles.cc ---
 #define KNOWS(v, d, k) (HAS(voter[v].heard, d) && epoch[d] > base[k] && (Vote(k) || owner[d] != owner[k]))
@@ -94,8 +94,8 @@ byte dead;     // voters, for check_progress()
   CONFLICT(11, Epoch, NewerOwner, v, k) || \
   CONFLICT(12, Epoch, OpenVote, v, k) || \
   CONFLICT(13, Epoch, OpenReelection, v, k) || \
-  CONFLICT(14, Roster, OpenVote, v, k) || \
-  CONFLICT(15, Roster, OpenReelection, v, k) || \
+  CONFLICT(14, InSyncSet, OpenVote, v, k) || \
+  CONFLICT(15, InSyncSet, OpenReelection, v, k) || \
   (added && Reelection(k) && OpenVote(v, k)))  // a row too many, to show that check_progress() can fail
 
 #define IS_MOVING (HAS(begun, CLAIM) && !HAS(given_up, CLAIM))
@@ -225,7 +225,7 @@ inline answer(v, k) {
   if :: k == ROSTER_P -> voter[v].open = voter[v].open | BIT(k) :: else fi;
   if
   :: Claim(k) && CLAIM_HAS_ENDED(v)
-  :: Roster(k) && KNOWS_SUCCESSOR(v, k)  // the ledger of its answer deposes the proposer
+  :: InSyncSet(k) && KNOWS_SUCCESSOR(v, k)  // the ledger of its answer deposes the proposer
   :: else ->
     if
     :: IS_BLOCKED(v, k) -> voter[v].refused = voter[v].refused || (Claim(k) && NewerOwner(v, k))

@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 MODEL = Path(__file__).with_name("acceptor.pml")
-CODE = Path(__file__).parents[2] / "node/cluster/quorum/conflicts.h"
+CODE = Path(__file__).parents[2] / "node/cluster/acceptor/conflicts.h"
 PROPOSALS = ["VOTE_A", "VOTE_B", "VOTE_T", "REELECTION", "CLAIM", "EPOCH", "ROSTER_P", "ROSTER_W"]
 # The proposals that may begin, and how many of them in one execution. A winner loses a write only after its first roster.
 ALL_PAIRS = (PROPOSALS, 2)

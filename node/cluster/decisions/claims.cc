@@ -53,7 +53,7 @@ Round& Claims::round_of(const bus::Claim& claim) {
 
 // The claim is taken by value, since it may be an element of the lists that it is removed from.
 void Claims::drop_claim(bus::Claim claim) {  // NOLINT(performance-unnecessary-value-param)
-  acceptor_.drop_claim(claim);
+  acceptor_->drop_claim(claim);
   std::erase_if(open_rounds_, [&](const Round& round) { return round.subject() == claim; });
   if (claim.from != self_->id) return;
   const Node* owner = slots_.owner(claim.moved.front().first);
@@ -79,10 +79,10 @@ void Claims::announce(const Round& round) {
   slots |= SlotSet::of(claim.kept);
   ownership_.learn_owners(
       {.owners = {{claim.epoch, claim.to, std::make_shared<const SlotSet>(slots)}}, .claims = {}, .votes = {}});
-  bus::Ledger ledger = acceptor_.ledger();
+  bus::Ledger ledger = acceptor_->ledger();
   ledger.claims.insert(ledger.claims.end(), round.told().claims.begin(), round.told().claims.end());
   ledger.votes.insert(ledger.votes.end(), round.told().votes.begin(), round.told().votes.end());
-  if (claim.to == self_->id) acceptor_.inherit_promises(ledger);
+  if (claim.to == self_->id) acceptor_->inherit_promises(ledger);
   for (const Node* n : *nodes_) {
     if (n == self_ || !n->version.knows_claims()) continue;
     links_->send(*n, {.header = links_->make_header(bus::MessageType::kClaim, n),
@@ -112,15 +112,15 @@ void Claims::ask_voters(Round& round) {
 }
 
 bool Claims::has_ended(const bus::Claim& claim) const {
-  return !acceptor_.is_open(claim) && !acceptor_.is_partly_lost(claim);
+  return !acceptor_->is_open(claim) && !acceptor_->is_partly_lost(claim);
 }
 
 void Claims::pursue(const bus::Claim& claim) {
   if (has_ended(claim)) return drop_claim(claim);
   if (!files_->can_save()) return;
-  const std::optional<Objection> objection = acceptor_.judge(Proposal::of_claim(claim));
+  const std::optional<Objection> objection = acceptor_->judge(Proposal::of_claim(claim));
   const bool is_void = objection && objection->is_final();
-  if (is_void) acceptor_.refuse_for_good(claim);
+  if (is_void) acceptor_->refuse_for_good(claim);
   // The source must be sure, since it serves the slots again.
   if (is_void && claim.from != self_->id) return drop_claim(claim);
   Round& round = round_of(claim);
@@ -143,22 +143,22 @@ void Claims::give_way(const bus::Claim& claim) {
 Step Claims::judge_claim(const bus::Claim& claim) {
   if (has_ended(claim) || !files_->can_save()) return Step::kNews;
   const Proposal proposal = Proposal::of_claim(claim);
-  if (const std::optional<Objection> objection = acceptor_.judge(proposal); objection && objection->is_final()) {
+  if (const std::optional<Objection> objection = acceptor_->judge(proposal); objection && objection->is_final()) {
     step_->mark(Mark::kClaimRefused);
-    acceptor_.refuse_for_good(claim);
+    acceptor_->refuse_for_good(claim);
     return Step::kRefused;
   }
   give_way(claim);
-  return voters_->is_voter(*self_) && !acceptor_.agree(proposal) ? Step::kAccepted : Step::kNews;
+  return voters_->is_voter(*self_) && !acceptor_->agree(proposal) ? Step::kAccepted : Step::kNews;
 }
 
 std::string Claims::why_not_hand_over(const bus::Claim& claim) {
   if (claim.from != self_->id || moves_.leaving.peer != claim.to || moves_.leaving.slots != SlotSet::of(claim.moved)) {
     return "The claim is not about the slots that leave";
   }
-  if (!acceptor_.is_open(claim) || acceptor_.has_newer_owner(claim))
+  if (!acceptor_->is_open(claim) || acceptor_->has_newer_owner(claim))
     return "The slots or the target have changed since the move began";
-  if (acceptor_.claim_about(self_->id) != nullptr) return "An earlier move of slots is not decided yet";
+  if (acceptor_->claim_about(self_->id) != nullptr) return "An earlier move of slots is not decided yet";
   if (manual_.until) return "This node hands its slots to a replica";
   if (service_.absence.active || data_.awaiting.active) return "This node may have been replaced";
   return move_checks_.obstacle_to_claim(claim);
@@ -166,7 +166,7 @@ std::string Claims::why_not_hand_over(const bus::Claim& claim) {
 
 std::optional<Answer> Claims::begin_hand_over(RequestId request, const bus::Claim& claim) {
   if (const std::string why = why_not_hand_over(claim); !why.empty()) return refuse(Kind::kUndecided, "ERR " + why);
-  acceptor_.store_claim(claim);
+  acceptor_->store_claim(claim);
   files_->must_save_state_file();
   step_->changes.note_topology();
   step_->changed(Urgency::kNow);
@@ -176,9 +176,9 @@ std::optional<Answer> Claims::begin_hand_over(RequestId request, const bus::Clai
 }
 
 void Claims::review() {
-  for (const bus::Claim& claim : std::vector(acceptor_.claims())) pursue(claim);
+  for (const bus::Claim& claim : std::vector(acceptor_->claims())) pursue(claim);
   // CLUSTER RESET forgets the claims.
-  if (hand_over_ && acceptor_.claim_about(self_->id) == nullptr) {
+  if (hand_over_ && acceptor_->claim_about(self_->id) == nullptr) {
     step_->emit(Reply{.request = *std::exchange(hand_over_, std::nullopt),
                       .result = refuse(Kind::kWrongRole, "ERR This node has left the cluster")});
   }
@@ -191,7 +191,7 @@ void Claims::on_claim_request(const Node& sender, const bus::Claim& claim) {
 
 void Claims::on_claim_answer(const Node& sender, const bus::Message& m) {
   const bus::Claim& claim = std::get<bus::ClaimBody>(m.body).claim;
-  if (acceptor_.holds(claim)) round_of(claim).note_answer(sender, m);
+  if (acceptor_->holds(claim)) round_of(claim).note_answer(sender, m);
 }
 
 void Claims::close_votes(const NodeId& candidate, CurrentEpoch epoch) {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "node/cluster/acceptor/round.h"
 #include "node/cluster/context.h"
-#include "node/cluster/quorum/round.h"
 
 namespace guccho::cluster {
 

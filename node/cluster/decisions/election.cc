@@ -58,7 +58,7 @@ const char* Election::reason_not_to_stand() {
   if (voters_->is_unsure()) return "VotesForgotten: what we did as a voter is not known";
   if (voters_->accepted_small_list()) return "SmallVoterList: a list of fewer than three voters is being agreed on";
   if (!files_->can_save()) return "StateNotSaved: the epoch of an election could not be written to disk";
-  if (election_.is_withdrawn(now()) || acceptor_.claim_about(self_->primary->id) != nullptr) {
+  if (election_.is_withdrawn(now()) || acceptor_->claim_about(self_->primary->id) != nullptr) {
     return "ClaimOpen: a move of the primary's slots is being decided";
   }
   const Node& primary = *self_->primary;
@@ -104,7 +104,7 @@ void Election::send_request(const Node& voter) {
   if (m.header.own->needed_silence_s != 0 && !voter.version.knows_healing()) return;
   if (forced()) m.header.message_flags |= bus::kMessageForceAck;
   if (election_.standing() != bus::Standing() && voter.version.knows_claims()) {
-    bus::ClaimBody body{.ledger = acceptor_.ledger(), .standing = election_.standing()};
+    bus::ClaimBody body{.ledger = acceptor_->ledger(), .standing = election_.standing()};
     body.ledger.rosters.push_back(
         {.primary = self_->id, .epoch = ConfigEpoch(election_.epoch().value), .members = {election_.predecessor()}});
     m.body = std::move(body);
@@ -132,7 +132,7 @@ void Election::ask_again() {
 void Election::ask_for_votes() {
   Candidacy& e = election_;
   // The shards that go first may have taken the next epochs, and not told so yet.
-  e.ask(now(), {acceptor_.begin_epoch(e.shards_ahead()), self_->primary->config_epoch, roster_checks_.own_standing(),
+  e.ask(now(), {acceptor_->begin_epoch(e.shards_ahead()), self_->primary->config_epoch, roster_checks_.own_standing(),
                 roster_checks_.primary_as_member()});
   votes_ = Round(*this);
   data_.sightings.clear();
@@ -141,7 +141,7 @@ void Election::ask_for_votes() {
   step_->count("guccho_cluster_elections_started_total");
   // On a voter list we have a vote ourselves: given and saved like any other.
   if (voters_->votes_by_list() && voters_->is_voter(*self_)) {
-    acceptor_.vote_for_self();
+    acceptor_->vote_for_self();
     votes_.add_acceptance(self_->id);
   }
   step_->wake_at(now() + failures_->repeat_period(kAskAgain));
@@ -175,7 +175,7 @@ void Election::count_votes() {
   if (!forced() && (self_->primary == nullptr || !self_->primary->failed() || copies_.primary_is_back_with_more()))
     return;
   if (self_->config_epoch.value < e.epoch().value) nodes_->set_config_epoch(*self_, ConfigEpoch(e.epoch().value));
-  acceptor_.note_win(e.epoch());
+  acceptor_->note_win(e.epoch());
   step_->count("guccho_cluster_elections_won_total");
   roles_.take_over("Failover election won: this node is the primary now.");
 }
@@ -185,7 +185,7 @@ void Election::on_auth_ack(const Node& sender, const bus::Message& m) {
   Candidacy& e = election_;
   if (const auto* body = std::get_if<bus::ClaimBody>(&m.body); body != nullptr && e.has_asked()) {
     ownership_.learn_owners(body->ledger);
-    acceptor_.inherit_promises(body->ledger);
+    acceptor_->inherit_promises(body->ledger);
   }
   if (!e.has_asked() || !self_->is_replica() || h.current_epoch != e.epoch() || !voters_->is_voter(sender)) return;
   if (now() - e.start() > election_.deadline())

@@ -1,8 +1,8 @@
 // The candidate's side of an election.
 #pragma once
 
+#include "node/cluster/acceptor/round.h"
 #include "node/cluster/context.h"
-#include "node/cluster/quorum/round.h"
 
 namespace guccho::cluster {
 

@@ -27,7 +27,7 @@ bool EpochGrants::needs_votes() {
 }
 
 void EpochGrants::take_epoch(ConfigEpoch epoch) {
-  acceptor_.observe_epoch(CurrentEpoch(epoch.value));
+  acceptor_->observe_epoch(CurrentEpoch(epoch.value));
   nodes_->set_config_epoch(*self_, epoch);
   round_.reset();
   files_->must_save();
@@ -36,7 +36,7 @@ void EpochGrants::take_epoch(ConfigEpoch epoch) {
 
 bool EpochGrants::grant_epoch(const Node& primary, const bus::Claim& claim) {
   return files_->can_save() && voters_->is_voter(*self_) && !voters_->is_unsure() &&
-         !acceptor_.agree(Proposal::of_epoch(primary, claim));
+         !acceptor_->agree(Proposal::of_epoch(primary, claim));
 }
 
 void EpochGrants::count_grants() {
@@ -59,7 +59,7 @@ void EpochGrants::ask_for_epoch() {
   });
   const bus::Claim claim{.from = self_->id,
                          .to = self_->id,
-                         .epoch = ConfigEpoch(acceptor_.current_epoch().value + 1 + static_cast<uint64_t>(before)),
+                         .epoch = ConfigEpoch(acceptor_->current_epoch().value + 1 + static_cast<uint64_t>(before)),
                          .kept_epoch = self_->config_epoch,
                          .kept = slots_.of(*self_)->ranges()};
   if (!move_checks_.obstacle_to_claim(claim).empty()) return;
@@ -71,8 +71,8 @@ void EpochGrants::ask_for_epoch() {
 }
 
 void EpochGrants::observe_epochs(const Node& sender, const bus::Header& h) {
-  if (h.current_epoch > acceptor_.current_epoch()) {
-    acceptor_.observe_epoch(h.current_epoch);
+  if (h.current_epoch > acceptor_->current_epoch()) {
+    acceptor_->observe_epoch(h.current_epoch);
     // Nothing depends on it until we vote or ask for votes, and that saves it.
     files_->save_later();
     step_->changed(Urgency::kTick);
@@ -93,7 +93,7 @@ void EpochGrants::resolve_collision(const Node& sender, ConfigEpoch epoch) {
   // All new nodes have epoch 0. If each took the next one, they would collide again once for each node.
   const bool is_one_of_many = gossip_->is_flat() && !self_->owns_slots();
   take_epoch(
-      ConfigEpoch(acceptor_.current_epoch().value + 1 + (is_one_of_many ? step_->rng.below(4 * nodes_->size()) : 0)));
+      ConfigEpoch(acceptor_->current_epoch().value + 1 + (is_one_of_many ? step_->rng.below(4 * nodes_->size()) : 0)));
 }
 
 void EpochGrants::on_epoch_request(const Node& sender, const bus::Claim& claim) {

@@ -3,8 +3,8 @@
 
 #include <optional>
 
+#include "node/cluster/acceptor/round.h"
 #include "node/cluster/context.h"
-#include "node/cluster/quorum/round.h"
 
 namespace guccho::cluster {
 

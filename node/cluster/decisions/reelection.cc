@@ -34,15 +34,15 @@ constexpr Millis kAskForReelectionAgain{200};
 
 bool Reelection::is_for_failed_rival(const bus::OpenVote& vote, const Node& primary) {
   const Node* candidate = nodes_->find(vote.candidate);
-  return candidate != nullptr && candidate->failed() && acceptor_.is_against(vote, primary);
+  return candidate != nullptr && candidate->failed() && acceptor_->is_against(vote, primary);
 }
 
 // A rival that answers tells its outcome itself.
 bool Reelection::has_live_rival(const Node& primary) {
   if (election_.awaits_votes() && self_->shard_id == primary.shard_id) return true;
-  return std::ranges::any_of(acceptor_.votes(), [&](const bus::OpenVote& vote) {
+  return std::ranges::any_of(acceptor_->votes(), [&](const bus::OpenVote& vote) {
     const Node* candidate = nodes_->find(vote.candidate);
-    return candidate != nullptr && links_->is_reachable(*candidate) && acceptor_.is_against(vote, primary);
+    return candidate != nullptr && links_->is_reachable(*candidate) && acceptor_->is_against(vote, primary);
   });
 }
 
@@ -50,7 +50,7 @@ bool Reelection::needs_reelection() {
   if (!is_slot_owner(*self_) || !data_.loaded || data_.awaiting.active || !files_->can_save()) return false;
   const auto has_failed = [&](const bus::OpenVote& vote) { return is_for_failed_rival(vote, *self_); };
   const bool has_failed_rival =
-      std::ranges::any_of(acceptor_.votes(), has_failed) || (rival_during_move_ && has_failed(*rival_during_move_));
+      std::ranges::any_of(acceptor_->votes(), has_failed) || (rival_during_move_ && has_failed(*rival_during_move_));
   return has_failed_rival && !has_live_rival(*self_) && !voters_->no_automatic_failover();
 }
 
@@ -59,13 +59,13 @@ bool Reelection::rules_out_claim() const {
   std::vector<NodeId> others(round_->accepted().begin(), round_->accepted().end());
   std::erase_if(others, [&](const NodeId& id) { return claim_holders_.contains(id); });
   Tally voters = round_->count(others, false);
-  if (acceptor_.claim_about(self_->id) == nullptr && !voters_->is_unsure()) voters.add(*self_);
+  if (acceptor_->claim_about(self_->id) == nullptr && !voters_->is_unsure()) voters.add(*self_);
   return voters.prevents_majority();
 }
 
 void Reelection::begin_round() {
-  const CurrentEpoch epoch = acceptor_.begin_epoch();
-  acceptor_.vote_for_self();
+  const CurrentEpoch epoch = acceptor_->begin_epoch();
+  acceptor_->vote_for_self();
   files_->save_now();
   step_->notice(
       fmt::format("A candidate for this shard has failed. This primary stands again, in epoch {}.", epoch.value));
@@ -93,7 +93,7 @@ void Reelection::try_later(Millis least_pause) {
 
 void Reelection::win() {
   step_->mark(move_checks_.is_moving() ? Mark::kReelectedBesideMove : Mark::kReelected);
-  acceptor_.inherit_promises(round_->told());
+  acceptor_->inherit_promises(round_->told());
   nodes_->set_config_epoch(*self_, round_->subject().epoch);
   end_round();
   // As any winner, it acknowledges nothing before a majority has a roster of its new epoch.
@@ -108,13 +108,13 @@ Step Reelection::judge_reelection(const Node& primary, const bus::Claim& claim) 
   if (!files_->can_save() || !voters_->is_voter(*self_) || voters_->is_unsure() || voters_->accepted_small_list())
     return Step::kNews;
   if (claim.to != primary.id || has_live_rival(primary)) return Step::kNews;
-  const std::optional<Objection> objection = acceptor_.agree(Proposal::of_reelection(primary, claim));
+  const std::optional<Objection> objection = acceptor_->agree(Proposal::of_reelection(primary, claim));
   if (!objection) return Step::kReelected;
   return objection->obstacle == Obstacle::kSpentEpoch ? Step::kEpochTaken : Step::kNews;
 }
 
 void Reelection::tell_of_failed_candidates() {
-  for (const bus::OpenVote& vote : acceptor_.votes()) {
+  for (const bus::OpenVote& vote : acceptor_->votes()) {
     for (const Node* n : *nodes_) {
       if (is_slot_owner(*n) && n->version.knows_healing() && is_for_failed_rival(vote, *n)) {
         links_->send_claim(*n, Step::kNews);
@@ -127,7 +127,7 @@ void Reelection::learn_of_failed_candidates(const bus::Ledger& ledger) {
   for (const bus::OpenVote& vote : ledger.votes) {
     if (!is_slot_owner(*self_) || !is_for_failed_rival(vote, *self_)) continue;
     // A stored vote would keep this node from accepting the claim, which the other voters may still decide.
-    move_checks_.is_moving() ? void(rival_during_move_ = vote) : acceptor_.remember_vote(vote);
+    move_checks_.is_moving() ? void(rival_during_move_ = vote) : acceptor_->remember_vote(vote);
   }
 }
 
@@ -157,7 +157,7 @@ void Reelection::on_reelection_answer(const Node& sender, const bus::Message& m)
   const auto is_about_self = [&](const bus::Claim& claim) { return claim.from == self_->id || claim.to == self_->id; };
   claim_holders_.erase(sender.id);
   if (std::ranges::any_of(body.ledger.claims, is_about_self)) claim_holders_.insert(sender.id);
-  if (!move_checks_.is_moving()) acceptor_.inherit_promises(body.ledger);
+  if (!move_checks_.is_moving()) acceptor_->inherit_promises(body.ledger);
   round_->note_answer(sender, m);
 }
 

@@ -4,8 +4,8 @@
 #include <optional>
 #include <set>
 
+#include "node/cluster/acceptor/round.h"
 #include "node/cluster/context.h"
-#include "node/cluster/quorum/round.h"
 
 namespace guccho::cluster {
 

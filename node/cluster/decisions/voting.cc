@@ -3,12 +3,12 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/acceptor/proposal.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/queries/copy.h"
-#include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/quorum/proposal.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -59,7 +59,7 @@ void Voting::on_auth_request(const Node& sender, const bus::Message& request) {
   const auto* body = std::get_if<bus::ClaimBody>(&request.body);
   const bus::Standing standing = body != nullptr ? body->standing : bus::Standing();
   sender.stood_at = now();
-  if (body != nullptr) acceptor_.learn_rosters(body->ledger);
+  if (body != nullptr) acceptor_->learn_in_sync_sets(body->ledger);
   if (!same_electorate(h)) {
     if (voters_->is_voter(*self_)) report_refusal(sender, h, "it counts by other voters, or ours are not certain");
     return;
@@ -67,24 +67,24 @@ void Voting::on_auth_request(const Node& sender, const bus::Message& request) {
   const auto vote = [&] {
     bus::Message m{.header = links_->make_header(bus::MessageType::kFailoverAuthAck, &sender),
                    .body = bus::EmptyBody{}};
-    m.header.current_epoch = acceptor_.last_vote();
+    m.header.current_epoch = acceptor_->last_vote();
     if (sender.version.knows_claims())
-      m.body = bus::ClaimBody{.ledger = acceptor_.ledger(), .witness = copies_.witness_for(sender)};
+      m.body = bus::ClaimBody{.ledger = acceptor_->ledger(), .witness = copies_.witness_for(sender)};
     links_->send(sender, std::move(m));
   };
-  if (acceptor_.has_voted_for(sender.id, h.current_epoch) && files_->can_save()) {
+  if (acceptor_->has_voted_for(sender.id, h.current_epoch) && files_->can_save()) {
     vote();  // in case the first was lost
     return;
   }
   std::string why = reason_to_refuse(sender, h);
-  if (why.empty()) why = acceptor_.agree(Proposal::of_vote(sender, h, standing)).value_or(Objection()).text;
+  if (why.empty()) why = acceptor_->agree(Proposal::of_vote(sender, h, standing)).value_or(Objection()).text;
   if (!why.empty()) {
     report_refusal(sender, h, why);
-    const bool is_taken = h.current_epoch < acceptor_.current_epoch() || h.current_epoch <= acceptor_.last_vote();
+    const bool is_taken = h.current_epoch < acceptor_->current_epoch() || h.current_epoch <= acceptor_->last_vote();
     if (is_taken && sender.version.knows_healing()) {
       links_->send_claim(sender, bus::ClaimBody::Step::kEpochTaken, {.epoch = ConfigEpoch(h.current_epoch.value)});
     } else if (sender.primary != nullptr &&
-               (sender.primary->config_epoch > h.config_epoch || !acceptor_.may_be_elected(sender, standing))) {
+               (sender.primary->config_epoch > h.config_epoch || !acceptor_->may_be_elected(sender, standing))) {
       links_->send_claim(sender, bus::ClaimBody::Step::kNews);
     }
     return;
@@ -92,7 +92,7 @@ void Voting::on_auth_request(const Node& sender, const bus::Message& request) {
   sender.primary->voted_time = now();
   sender.primary->voted_replica = sender.id;
   step_->notice(
-      fmt::format("Failover auth granted to {} for epoch {}", sender.id.view(), acceptor_.current_epoch().value));
+      fmt::format("Failover auth granted to {} for epoch {}", sender.id.view(), acceptor_->current_epoch().value));
   step_->count("guccho_cluster_votes_total");
   vote();
 }

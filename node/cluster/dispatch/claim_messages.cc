@@ -1,11 +1,11 @@
 // The ledger is taken in first, so each rule judges by the sender's knowledge too.
 #include "node/cluster/dispatch/claim_messages.h"
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/decisions/claims.h"
 #include "node/cluster/decisions/election.h"
 #include "node/cluster/decisions/epochs.h"
 #include "node/cluster/decisions/reelection.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/roster.h"
@@ -23,7 +23,7 @@ void ClaimMessages::on_claim_message(const Node& sender, const bus::Message& m) 
   const bool was_owner = is_slot_owner(*self_);
   ownership_.learn_owners(body.ledger);
   const bool became_voter = !was_owner && is_slot_owner(*self_) && voters_->votes_by_primaries();
-  if (body.step == Step::kPromises || became_voter) acceptor_.inherit_promises(body.ledger);
+  if (body.step == Step::kPromises || became_voter) acceptor_->inherit_promises(body.ledger);
   switch (body.step) {
     case Step::kNews:
       return reelection_.learn_of_failed_candidates(body.ledger);

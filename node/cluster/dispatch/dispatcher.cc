@@ -1,6 +1,7 @@
 // The order of a step: the event, then all work that an event may have made due, then the view and the files.
 #include "node/cluster/dispatch/dispatcher.h"
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/decisions/claims.h"
 #include "node/cluster/decisions/election.h"
 #include "node/cluster/decisions/failovers.h"
@@ -21,7 +22,6 @@
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/generations.h"
 #include "node/cluster/roles/leftovers.h"
@@ -58,7 +58,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
  void Dispatcher::restore(const PersistedData& stored) {
    files_->restore(stored);
    voters_->restore(stored);
-   acceptor_.restore(stored);
+   acceptor_->restore(stored);
    snapshots_.publish_view();
  }
 
@@ -95,7 +95,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
    ownership_.review_spare_keys();
    move_news_.tick();
    move_news_.settle_awaited();
-   acceptor_.drop_outdated();
+   acceptor_->drop_outdated();
    shard_waits_.review();
    if (now() - reminded_at_ >= config_.node_timeout) {
      reminded_at_ = now();

@@ -3,6 +3,7 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/decisions/epochs.h"
 #include "node/cluster/decisions/failovers.h"
 #include "node/cluster/files/state_files.h"
@@ -10,7 +11,6 @@
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/roster_checks.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/roles/recovery.h"
 #include "node/cluster/roles/role_changes.h"
@@ -88,7 +88,7 @@ Answer NodeRequests::handle(const request::Reset& r) {
   own_ = OwnRecords{.generation = own_.generation};
   nodes_->set_shard_id(*self_, step_->rng.node_id());
   voters_->reset(r.hard);
-  acceptor_.reset(r.hard);
+  acceptor_->reset(r.hard);
 
   if (r.hard) {
     nodes_->set_config_epoch(*self_, ConfigEpoch());
@@ -109,7 +109,7 @@ Answer NodeRequests::handle(const request::SetConfigEpoch& r) {
   }
   if (self_->config_epoch.value != 0) return refuse(Kind::kEpochFixed, "ERR Node config epoch is already non-zero");
   nodes_->set_config_epoch(*self_, r.epoch);
-  acceptor_.observe_epoch(CurrentEpoch(r.epoch.value));
+  acceptor_->observe_epoch(CurrentEpoch(r.epoch.value));
   files_->must_save();
   return "OK";
 }
@@ -117,7 +117,7 @@ Answer NodeRequests::handle(const request::SetConfigEpoch& r) {
 Answer NodeRequests::handle(const request::BumpEpoch&) {
   const auto kept = roster_checks_.check_promise("An epoch without a vote", "Set 'acknowledge primary' first");
   if (!kept) return std::unexpected(kept.error());
-  if (acceptor_.claim_about(self_->id) != nullptr || moves_.arrival.offered) {
+  if (acceptor_->claim_about(self_->id) != nullptr || moves_.arrival.offered) {
     return refuse(Kind::kUndecided, "TRYAGAIN A move of slots is being decided");
   }
   const bool bumped = roles_.bump_epoch_without_consensus();

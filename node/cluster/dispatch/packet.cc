@@ -1,6 +1,7 @@
 // Messages on their way in: who sent it, what its header says, and which rule its body goes to.
 #include "node/cluster/dispatch/packet.h"
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/decisions/claims.h"
 #include "node/cluster/decisions/election.h"
 #include "node/cluster/decisions/epochs.h"
@@ -15,7 +16,6 @@
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/roster.h"
@@ -219,7 +219,7 @@ void Packets::on_event(const MessageReceived& e) {
 // A heartbeat with the election's epoch left after the election began. If the sender won, its claims have told so.
 void Packets::close_votes(const Node& sender, const bus::Header& h) {
   if (h.own && h.own->stands) return;
-  acceptor_.close_votes(sender.id, h.current_epoch);
+  acceptor_->close_votes(sender.id, h.current_epoch);
   claims_.close_votes(sender.id, h.current_epoch);
   reelection_.close_votes(sender.id, h.current_epoch);
   rosters_.close_votes(sender.id, h.current_epoch);

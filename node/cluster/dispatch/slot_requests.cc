@@ -3,11 +3,11 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/roster_checks.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/leftovers.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/roles/shard_moves.h"
@@ -64,7 +64,7 @@ Answer SlotRequests::handle(const request::FlushSlots&) {
 // Whether SETSLOT may touch the slot: not while it moves as a whole.
 OrRefusal<void> SlotRequests::setslot_may(Slot slot) const {
   if (self_->is_replica()) return refuse(Kind::kWrongRole, "ERR Please use SETSLOT only with masters.");
-  const bus::Claim* claim = acceptor_.claim_about(self_->id);
+  const bus::Claim* claim = acceptor_->claim_about(self_->id);
   if (moves_.leaving.slots.contains(slot) || moves_.receiving.slots.contains(slot) ||
       own_.arrival.slots.contains(slot) || (claim != nullptr && SlotSet::of(claim->moved).contains(slot))) {
     return refuse(Kind::kSlotMoving,

@@ -1,6 +1,7 @@
 // The state as workers and CLUSTER commands see it, and as nodes.conf stores it.
 #include "node/cluster/dispatch/snapshot.h"
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
@@ -8,7 +9,6 @@
 #include "node/cluster/print.h"
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/roster_checks.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
@@ -81,8 +81,8 @@ std::shared_ptr<const SlotTable> Snapshots::slot_table() const {
     table->migrating.clear();
     table->importing.clear();
   }
-  const auto claim = std::ranges::find(acceptor_.claims(), self_->id, &bus::Claim::from);
-  const bool claimed = claim != acceptor_.claims().end();
+  const auto claim = std::ranges::find(acceptor_->claims(), self_->id, &bus::Claim::from);
+  const bool claimed = claim != acceptor_->claims().end();
   const WholeSlots leaving = claimed ? WholeSlots{SlotSet::of(claim->moved), claim->to} : moves_.leaving;
   const Arrival& arrival = own_.arrival;
   const WholeSlots arriving = arrival.from.is_null() ? moves_.receiving : WholeSlots{arrival.slots, arrival.from};
@@ -116,8 +116,8 @@ void Snapshots::publish_view() {
   v.slots = step_->changes.has_topology() || step_->view == nullptr ? slot_table() : step_->view->slots;
   v.nodes.reserve(order.size());
   for (const Node* n : order) v.nodes.push_back(node_view(*n));
-  v.current_epoch = acceptor_.current_epoch();
-  v.last_vote_epoch = acceptor_.last_vote();
+  v.current_epoch = acceptor_->current_epoch();
+  v.last_vote_epoch = acceptor_->last_vote();
   v.cluster_ok = service_.state_ok;
   v.lone = membership_->is_lone();
   v.down_reason = service_.down_reason;
@@ -177,7 +177,7 @@ std::string Snapshots::nodes_conf_text() {
     }
     out += '\n';
   }
-  print_nodes_conf_vars(out, acceptor_.current_epoch(), acceptor_.last_vote());
+  print_nodes_conf_vars(out, acceptor_->current_epoch(), acceptor_->last_vote());
   return out;
 }
 

@@ -5,8 +5,8 @@
 
 #include <set>
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/dispatch/snapshot.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/roots.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/voters/voters.h"
@@ -109,7 +109,7 @@ std::vector<std::pair<NodeId, NodeId>> StateFiles::shards_to_remember() const {
     if (n->is_primary() && !n->owns_slots() && !n->shard_id.is_null()) shards.insert(n->shard_id);
   }
   // An open vote about a dead primary of an unknown shard would count against every primary.
-  for (const bus::OpenVote& vote : acceptor_.votes()) {
+  for (const bus::OpenVote& vote : acceptor_->votes()) {
     if (const Node* n = nodes_->find(vote.primary); n != nullptr && !n->shard_id.is_null()) shards.insert(n->shard_id);
   }
   std::vector<std::pair<NodeId, NodeId>> out;
@@ -126,7 +126,7 @@ void StateFiles::write_state_file() {
   state.shards = saved_shards_ = shards_to_remember();
   state.roots = roots_.roots_to_store();
   voters_->store(state);
-  acceptor_.store(state);
+  acceptor_->store(state);
   step_->fx.persist.add({.kind = PersistFile::Kind::kOwn, .text = print_own_file(state)});
 }
 

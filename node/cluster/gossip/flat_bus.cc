@@ -1,10 +1,10 @@
 // Decides whom this node watches, and notices by the digests that it has missed news.
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/slot_owners.h"
@@ -105,11 +105,11 @@ void Gossip::update_digests() {
 bool Gossip::has_unusual_work() const {
   const MoveState& m = moves_;
   const bool moves_slots = !m.migrating.empty() || !m.importing.empty() || !m.leaving.slots.empty() ||
-                           !m.receiving.slots.empty() || !own_.arrival.from.is_null() || !acceptor_.claims().empty();
+                           !m.receiving.slots.empty() || !own_.arrival.from.is_null() || !acceptor_->claims().empty();
 
   const bool lacks_voters = slots_.assigned() == kSlotCount && voters_->no_automatic_failover();
   const bool doubts_voters =
-      voters_->is_unsure() || lacks_voters || voters_->yields_to_rival() || !acceptor_.votes().empty();
+      voters_->is_unsure() || lacks_voters || voters_->yields_to_rival() || !acceptor_->votes().empty();
   // After each move, a slot is unclaimed for a moment. Only a longer time counts.
   const bool misses_owner = std::ranges::any_of(
       slots_.unclaimed(), [&](const auto& slot) { return now() - slot.second.since > failures_->timeout(); });

@@ -7,10 +7,10 @@
 // counted off.
 #include "node/cluster/health/absence.h"
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/health_note.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/voters/tally.h"
 #include "node/cluster/voters/voters.h"
@@ -75,7 +75,7 @@ void Presence::check_presence() {
 
 void Presence::note_tick() {
   const bool in_time = !last_tick_ || now() - *last_tick_ <= config_.node_timeout / 2;
-  if (in_time && !service_.absence.active) settled_epoch_ = acceptor_.current_epoch();
+  if (in_time && !service_.absence.active) settled_epoch_ = acceptor_->current_epoch();
   last_tick_ = now();
 }
 

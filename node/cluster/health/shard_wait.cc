@@ -1,9 +1,9 @@
 // Names the reason why this node's shard does not answer, for INFO and for the operator's condition Ready.
 #include "node/cluster/health/shard_wait.h"
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/service_state.h"
@@ -24,7 +24,7 @@ std::string_view ShardWaits::wait_of_primary() {
   if (m.rule.closed || !std::ranges::all_of(m.awaited, &MemberState::Awaited::keeps_up)) {
     return voters_->reaches_quorum() ? "RosterUnconfirmed" : "NoMajority";
   }
-  const bool gives_slots = std::ranges::count(acceptor_.claims(), self_->id, &bus::Claim::from) != 0;
+  const bool gives_slots = std::ranges::count(acceptor_->claims(), self_->id, &bus::Claim::from) != 0;
   return gives_slots ? "MoveUndecided" : "";
 }
 

@@ -1,7 +1,7 @@
 // Makes the header of each message, and sends the messages.
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/service_state.h"
@@ -36,7 +36,7 @@ bus::Header Links::make_header(bus::MessageType type, const Node* to) const {
   const Node& primary = self_->shard_primary();
   bus::Header h{.type = type,
                 .sender = self_->id,
-                .current_epoch = acceptor_.current_epoch(),
+                .current_epoch = acceptor_->current_epoch(),
                 .config_epoch = primary.config_epoch,
                 .offset = data_.replication.offset,
                 .slots = slots_.claimed_by(primary),
@@ -80,7 +80,7 @@ void Links::broadcast(bus::MessageType type, const bus::Body& body) {
 
 void Links::send_claim(const Node& to, bus::ClaimBody::Step step, const bus::Claim& claim) {
   if (!to.version.knows_claims() || !is_open(to) || to.in_handshake()) return;
-  send(to, bus::MessageType::kClaim, bus::ClaimBody{.step = step, .claim = claim, .ledger = acceptor_.ledger()});
+  send(to, bus::MessageType::kClaim, bus::ClaimBody{.step = step, .claim = claim, .ledger = acceptor_->ledger()});
 }
 
 void Links::send_note(const Node& to, const HealthNote& note) {

@@ -4,9 +4,9 @@
 // clusters refuse each other if both know an owner of one slot and they have no node in common.
 #include <fmt/core.h>
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/slot_owners.h"
 
@@ -15,7 +15,7 @@ namespace guccho::cluster {
 // An epoch above 0 shows after a restart that this node has had to do with a cluster.
 bool Membership::is_lone() const {
   return config_.may_be_lone && !was_member_ && nodes_->size() == 1 && slots_.assigned() == 0 &&
-         acceptor_.current_epoch().value == 0;
+         acceptor_->current_epoch().value == 0;
 }
 
 bool Membership::has_keys_alone() const {
@@ -103,7 +103,7 @@ void Membership::report_rival_cluster(std::string_view node) {
 // A member that has lost its files starts as a lone node. It must not serve its empty data to the cluster's clients.
 void Membership::on_strangers_ping(const bus::Header& h) {
   if (!is_lone() || (h.own && h.own->in_handshake) || h.sender == last_refused_) return;
-  acceptor_.observe_epoch(CurrentEpoch(1));
+  acceptor_->observe_epoch(CurrentEpoch(1));
   files_->must_save();
   step_->log(LogLevel::kWarning,
              fmt::format("CalledByCluster: node {} lists this address as a member's, so this node stops serving alone. "

@@ -3,9 +3,9 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/acceptor/round.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/quorum/round.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/voters/voters.h"
 
@@ -18,7 +18,7 @@ bool MoveChecks::can_confirm(const Node& from, const Node& to) const {
 }
 
 std::string MoveChecks::obstacle_to_claim(const bus::Claim& claim) const {
-  if (const std::optional<NodeId> candidate = acceptor_.possible_winner(claim)) {
+  if (const std::optional<NodeId> candidate = acceptor_->possible_winner(claim)) {
     return fmt::format("Replica {} may have been elected, and has not told the outcome", candidate->view());
   }
   Round trial(*this);
@@ -29,13 +29,13 @@ std::string MoveChecks::obstacle_to_claim(const bus::Claim& claim) const {
 }
 
 bool MoveChecks::is_moving() const {
-  return moves_.arrival.offered || acceptor_.claim_about(self_->id) != nullptr;
+  return moves_.arrival.offered || acceptor_->claim_about(self_->id) != nullptr;
 }
 
 // The target of the move that this primary runs, or a null ID.
 NodeId MoveChecks::target_of_move() const {
-  const auto claim = std::ranges::find(acceptor_.claims(), self_->id, &bus::Claim::from);
-  return claim != acceptor_.claims().end() ? claim->to : moves_.leaving.peer;
+  const auto claim = std::ranges::find(acceptor_->claims(), self_->id, &bus::Claim::from);
+  return claim != acceptor_->claims().end() ? claim->to : moves_.leaving.peer;
 }
 
 }  // namespace guccho::cluster

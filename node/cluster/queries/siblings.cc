@@ -1,8 +1,8 @@
 // The replica with the best copy goes first.
 #include "node/cluster/queries/siblings.h"
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/queries/copy.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/state/node_facts.h"
 
 namespace guccho::cluster {
@@ -17,7 +17,7 @@ std::vector<const Node*> Siblings::electable() const {
   std::vector<const Node*> siblings = self_->primary->replicas;
   std::erase_if(siblings, [&](const Node* r) {
     return r == self_ || r->has(bus::kFlagNoFailover) || origin_of(r->told.copy, *r->primary) == Origin::kForeign ||
-           !acceptor_.may_be_elected(*r, {.boot = r->generation.boot});
+           !acceptor_->may_be_elected(*r, {.boot = r->generation.boot});
   });
   return siblings;
 }

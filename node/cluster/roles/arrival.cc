@@ -4,13 +4,13 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/claim_text.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/leftovers.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/roles/shard_moves.h"
@@ -100,16 +100,16 @@ Answer Arrivals::handle(const request::OfferClaim& r) {
     return refuse(Refusal::Kind::kUndecided,
                   fmt::format("TRYAGAIN replica {} of the target does not confirm the keys", peer->id.view()));
   }
-  uint64_t newest = acceptor_.current_epoch().value;
+  uint64_t newest = acceptor_->current_epoch().value;
   for (const Node* n : *nodes_) newest = std::max(newest, n->config_epoch.value);
-  acceptor_.observe_epoch(CurrentEpoch(newest + 1));
+  acceptor_->observe_epoch(CurrentEpoch(newest + 1));
   moves_.arrival = {.offered = true, .query = 0, .query_at = now() + failures_->repeat_period(kQueryPeriod)};
   step_->changes.note_topology();
   step_->changed(Urgency::kNow);
   const auto kept = slots_.of(*self_);
   return print_claim({.from = arrival.from,
                       .to = self_->id,
-                      .epoch = ConfigEpoch(acceptor_.current_epoch().value),
+                      .epoch = ConfigEpoch(acceptor_->current_epoch().value),
                       .kept_epoch = self_->config_epoch,
                       .moved = arrival.slots.ranges(),
                       .kept = kept != nullptr ? kept->ranges() : std::vector<SlotRange>()});
@@ -131,7 +131,7 @@ void Arrivals::on_own_slots(const bus::UpdateBody& body) {
     if (owner == nullptr || owner->config_epoch < body.config_epoch || slots_.is_unclaimed(s)) slots_.assign(s, *self_);
   });
   nodes_->set_config_epoch(*self_, body.config_epoch);
-  acceptor_.observe_epoch(CurrentEpoch(body.config_epoch.value));
+  acceptor_->observe_epoch(CurrentEpoch(body.config_epoch.value));
   step_->notice(fmt::format("Slots {} are this node's now, in epoch {}", slots.str(), body.config_epoch.value));
   moves_.remains -= slots;
   files_->must_save();
@@ -143,7 +143,8 @@ void Arrivals::on_arrival_query(const Node& sender, const bus::Claim& claim) {
   // All slots of a claim pass at once, so one is proof. The others may have left by a later move.
   const auto owned = slots_.of(*self_);
   const bool idle = claim.from == self_->id && self_->is_primary() && moves_.leaving.peer != sender.id &&
-                    acceptor_.claim_about(self_->id) == nullptr && owned && owned->intersects(SlotSet::of(claim.moved));
+                    acceptor_->claim_about(self_->id) == nullptr && owned &&
+                    owned->intersects(SlotSet::of(claim.moved));
   links_->send_claim(sender, idle ? bus::ClaimBody::Step::kIdle : bus::ClaimBody::Step::kNews, claim);
 }
 

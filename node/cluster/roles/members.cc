@@ -5,13 +5,13 @@
 // - It acknowledges nothing until a majority has its first roster. That ends the rosters of its predecessor.
 #include "node/cluster/roles/members.h"
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/health_note.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/roster.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/voters/tally.h"
@@ -135,7 +135,7 @@ bool InSyncReplicas::drops_running_replica(const bus::Roster& roster,
 void InSyncReplicas::update_roster() {
   MemberState& m = members_;
   std::vector<bus::Roster::Entry> members = wanted_members();
-  const bus::Roster* roster = acceptor_.rosters().binding(self_->id);
+  const bus::Roster* roster = acceptor_->in_sync_sets().binding(self_->id);
   const bool drops = m.proposed && roster != nullptr && drops_running_replica(*roster, members);
   if (!drops) m.port_check_until.reset();
   if (m.proposed && roster != nullptr && roster->members == members) return;
@@ -148,7 +148,8 @@ void InSyncReplicas::update_roster() {
 
 void InSyncReplicas::take_confirmation() {
   MemberState& m = members_;
-  const bus::Roster* roster = m.proposed && rosters_.is_confirmed() ? acceptor_.rosters().binding(self_->id) : nullptr;
+  const bus::Roster* roster =
+      m.proposed && rosters_.is_confirmed() ? acceptor_->in_sync_sets().binding(self_->id) : nullptr;
   std::erase_if(m.awaited, [&](const Awaited& a) {
     return !a.keeps_up && (!a.listed || (roster != nullptr && std::ranges::count(roster->members, a.member) == 0));
   });
@@ -202,7 +203,7 @@ void InSyncReplicas::review() {
   MemberState& m = members_;
   const bool serves = self_->is_primary() && data_.loaded && !data_.awaiting.active && !data_.restart.waits;
   const bool active = serves && config_.acknowledge_replica && !membership_->is_lone();
-  if (!active && !m.rule.active && acceptor_.rosters().all().empty()) return;
+  if (!active && !m.rule.active && acceptor_->in_sync_sets().all().empty()) return;
   if (active != m.rule.active) {
     m = {.rule = m.rule, .serves_since = now(), .reviewed_at = now()};
     rosters_.restart_round();
@@ -210,7 +211,7 @@ void InSyncReplicas::review() {
   if (active) {
     lead();
   } else if (self_->is_primary() && data_.loaded) {
-    if (serves && files_->can_save() && acceptor_.rosters().binding(self_->id) != nullptr)
+    if (serves && files_->can_save() && acceptor_->in_sync_sets().binding(self_->id) != nullptr)
       rosters_.propose_roster(false, {});
     rosters_.pursue_roster();
   }

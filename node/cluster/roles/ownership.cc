@@ -3,11 +3,11 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/leftovers.h"
 #include "node/cluster/roles/outdated_copy.h"
@@ -65,7 +65,7 @@ void Ownership::note_unclaimed(const Node& owner, ConfigEpoch epoch, const SlotS
 
 // The target has offered a claim only when its shard had all keys of the claim's slots.
 SlotSet Ownership::claimed_by_move(const Node& source, const Node& target) const {
-  const bus::Claim* claim = acceptor_.claim_about(source.id);
+  const bus::Claim* claim = acceptor_->claim_about(source.id);
   if (claim != nullptr && claim->from == source.id && claim->to == target.id) return SlotSet::of(claim->moved);
   const bool was_asked = &source != self_ && moves_.claim_of_primary.peer == target.id;
   return was_asked && has_announced_move(source, target) ? moves_.claim_of_primary.slots : SlotSet();
@@ -304,7 +304,7 @@ void Ownership::learn_owners(const bus::Ledger& ledger) {
   for (const bus::UpdateBody& owner : ledger.owners) {
     owner.node == self_->id ? arrivals_.on_own_slots(owner) : on_update(owner);
   }
-  acceptor_.learn_rosters(ledger);
+  acceptor_->learn_in_sync_sets(ledger);
 }
 
 }  // namespace guccho::cluster

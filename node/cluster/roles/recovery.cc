@@ -10,6 +10,7 @@
 
 #include <tuple>
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
@@ -18,7 +19,6 @@
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/roster_checks.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/generations.h"
 #include "node/cluster/roles/lost_writes.h"
 #include "node/cluster/roles/outdated_copy.h"
@@ -172,17 +172,17 @@ void Recovery::name_candidate(const Node& candidate) {
 // False: none is left, and any replica may hold the best copy.
 bool Recovery::turn_to_members() {
   AwaitingTakeover& a = data_.awaiting;
-  const bus::Roster* roster = acceptor_.rosters().binding(self_->id);
+  const bus::Roster* roster = acceptor_->in_sync_sets().binding(self_->id);
   if (roster == nullptr) {
     // This node may have lost its own file. The voters answer with the newest roster.
     const bool has_forgotten =
-        voters_->has_forgotten() && config_.acknowledge_replica && acceptor_.rosters().of(self_->id) == nullptr;
-    if (has_forgotten) acceptor_.void_rosters_of(self_->id, ConfigEpoch());
+        voters_->has_forgotten() && config_.acknowledge_replica && acceptor_->in_sync_sets().of(self_->id) == nullptr;
+    if (has_forgotten) acceptor_->void_in_sync_sets_of(self_->id, ConfigEpoch());
     return has_forgotten;
   }
   const Node* best = nullptr;
   bool pending = false;
-  for (const bus::Roster::Entry& member : acceptor_.rosters().members_of(self_->id)) {
+  for (const bus::Roster::Entry& member : acceptor_->in_sync_sets().members_of(self_->id)) {
     const Node* n = nodes_->find(member.node);
     if (n == nullptr || (n->generation_heard && n->generation.boot != member.boot)) continue;
     pending = true;

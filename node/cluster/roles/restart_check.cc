@@ -4,12 +4,12 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/lost_writes.h"
 #include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/roles/outdated_copy.h"
@@ -46,7 +46,7 @@ bool RestartChecks::beats_files(const Node& replica) const {
     return origin_of(copy, *self_) == Origin::kShard && copy.last_write > ReplOffset();
   }
   if (continues_files(replica) || timelines::is_far_ahead(copy, data_.restart.files)) return true;
-  return acceptor_.rosters().binding(self_->id) == nullptr && timelines::rank(copy, data_.restart.files) > 0 &&
+  return acceptor_->in_sync_sets().binding(self_->id) == nullptr && timelines::rank(copy, data_.restart.files) > 0 &&
          timelines::bytes_only_in(copy, data_.restart.files) > 0;
 }
 
@@ -93,7 +93,7 @@ void RestartChecks::resume_forgotten_role(const bus::UpdateBody& told) {
   if (self_->primary != nullptr) self_->root = self_->primary->root;
   nodes_->make_primary(*self_);
   nodes_->set_config_epoch(*self_, told.config_epoch);
-  acceptor_.observe_epoch(CurrentEpoch(told.config_epoch.value));
+  acceptor_->observe_epoch(CurrentEpoch(told.config_epoch.value));
   told.slots->for_each([&](Slot s) { slots_.assign(s, *self_); });
   election_.cancel();
   manual_failovers_.end();
@@ -123,7 +123,7 @@ void RestartChecks::resume_forgotten_slots(const bus::UpdateBody& told) {
     slots_.unassign(s);
   });
   nodes_->set_config_epoch(*self_, told.config_epoch);
-  acceptor_.observe_epoch(CurrentEpoch(told.config_epoch.value));
+  acceptor_->observe_epoch(CurrentEpoch(told.config_epoch.value));
   files_->must_save();
   outdated_copy_.note(told.config_epoch);
   if (data_.loaded && !data_.awaiting.active) {

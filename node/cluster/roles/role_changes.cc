@@ -3,12 +3,12 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/roster_checks.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/generations.h"
 #include "node/cluster/roles/lost_writes.h"
 #include "node/cluster/roles/manual_failover.h"
@@ -51,7 +51,7 @@ void RoleChanges::take_over(const std::string& reason) {
   const Node* old = self_->primary;
   step_->notice(reason);
   if (old != nullptr && old->owns_slots()) lost_writes_.record_loss_by_promotion(*old);
-  if (roster_checks_.own_standing() != bus::Standing()) acceptor_.void_rosters_of(self_->id, self_->config_epoch);
+  if (roster_checks_.own_standing() != bus::Standing()) acceptor_->void_in_sync_sets_of(self_->id, self_->config_epoch);
   nodes_->make_primary(*self_);
   own_.released_root = TimelineName();
   outdated_copy_.end();
@@ -72,12 +72,12 @@ void RoleChanges::take_over(const std::string& reason) {
 }
 
 bool RoleChanges::bump_epoch_without_consensus() {
-  uint64_t greatest = acceptor_.current_epoch().value;
+  uint64_t greatest = acceptor_->current_epoch().value;
   for (const Node* n : *nodes_) greatest = std::max(greatest, n->config_epoch.value);
   const uint64_t mine = self_->config_epoch.value;
   if (mine != 0 && mine == greatest) return false;
-  acceptor_.observe_epoch(CurrentEpoch(greatest + 1));
-  nodes_->set_config_epoch(*self_, ConfigEpoch(acceptor_.current_epoch().value));
+  acceptor_->observe_epoch(CurrentEpoch(greatest + 1));
+  nodes_->set_config_epoch(*self_, ConfigEpoch(acceptor_->current_epoch().value));
   files_->must_save();
   step_->notice(fmt::format("New configEpoch set to {}", self_->config_epoch.value));
   return true;

@@ -20,7 +20,7 @@ constexpr Millis kAskForRosterAgain{100};
 }  // namespace
 
 bool Rosters::may_confirm(const Node& primary, const bus::Roster& roster) {
-  return files_->can_save() && !acceptor_.agree(Proposal::of_roster(primary, roster));
+  return files_->can_save() && !acceptor_->agree(Proposal::of_in_sync_set(primary, roster));
 }
 
 // The answers are about one roster. A newer one of this node may also come from a peer's ledger.
@@ -37,7 +37,7 @@ Round& Rosters::round_for(const bus::Roster& roster) {
 void Rosters::ask_for_missed_rosters() {
   const Node* primary = self_->primary;
   if (primary == nullptr || !primary->failed() || roster_checks_.is_member()) return;
-  if (!config_.acknowledge_replica && acceptor_.rosters().of(primary->id) == nullptr) return;
+  if (!config_.acknowledge_replica && acceptor_->in_sync_sets().of(primary->id) == nullptr) return;
   for (const Node* n : *nodes_) {
     if (voters_->is_voter(*n)) links_->send_claim(*n, bus::ClaimBody::Step::kQuery);
   }
@@ -45,16 +45,16 @@ void Rosters::ask_for_missed_rosters() {
 
 void Rosters::propose_roster(bool binds, std::vector<bus::Roster::Entry> members) {
   bus::Roster roster{.primary = self_->id, .epoch = self_->config_epoch, .number = 1, .binds = binds};
-  if (const bus::Roster* last = acceptor_.rosters().of(self_->id)) {
+  if (const bus::Roster* last = acceptor_->in_sync_sets().of(self_->id)) {
     roster.epoch = std::max(roster.epoch, last->epoch);
     roster.number = last->number + 1;
   }
   roster.members = std::move(members);
-  acceptor_.store_roster(roster);
+  acceptor_->store_in_sync_set(roster);
 }
 
 void Rosters::on_roster_request(const Node& sender) {
-  const bus::Roster* roster = acceptor_.rosters().of(sender.id);
+  const bus::Roster* roster = acceptor_->in_sync_sets().of(sender.id);
   if (roster == nullptr) return;
   // After a restart, this node must still know that the sender owns the slots.
   if (files_->has_unsaved_news()) files_->save_state_file_with_nodes();
@@ -70,19 +70,19 @@ void Rosters::compare_rosters(const Node& sender, const bus::GenerationInfo& tol
   if (&sender == self_->primary && told.keeps_roster != sender.generation.keeps_roster) step_->changed(Urgency::kNow);
   // The sender may not know of that roster, and has to end it.
   if (sender.is_primary() && !told.keeps_roster && !told.awaiting_takeover &&
-      acceptor_.rosters().binding(sender.id) != nullptr) {
+      acceptor_->in_sync_sets().binding(sender.id) != nullptr) {
     links_->send_claim(sender, bus::ClaimBody::Step::kNews);
   }
 }
 
 void Rosters::on_roster_stored(const Node& sender, const bus::Message& m) {
-  const bus::Roster* own = acceptor_.rosters().of(self_->id);
+  const bus::Roster* own = acceptor_->in_sync_sets().of(self_->id);
   if (own == nullptr || std::ranges::count(std::get<bus::ClaimBody>(m.body).ledger.rosters, *own) == 0) return;
   round_for(*own).note_answer(sender, m);
 }
 
 void Rosters::pursue_roster() {
-  const bus::Roster* roster = acceptor_.rosters().of(self_->id);
+  const bus::Roster* roster = acceptor_->in_sync_sets().of(self_->id);
   if (roster == nullptr || !files_->can_save()) return;
   Round& round = round_for(*roster);
   confirmed_ = confirmed_ || round.is_won(may_confirm(*self_, *roster));
@@ -97,7 +97,7 @@ void Rosters::pursue_roster() {
 }
 
 bool Rosters::is_confirmed() const {
-  const bus::Roster* roster = acceptor_.rosters().of(self_->id);
+  const bus::Roster* roster = acceptor_->in_sync_sets().of(self_->id);
   return confirmed_ && roster != nullptr && *roster == asked_for_;
 }
 

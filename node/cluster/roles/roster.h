@@ -3,8 +3,8 @@
 
 #include <vector>
 
+#include "node/cluster/acceptor/round.h"
 #include "node/cluster/context.h"
-#include "node/cluster/quorum/round.h"
 
 namespace guccho::cluster {
 

@@ -5,12 +5,12 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/move_checks.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/roles/leftovers.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/roles/shard_moves.h"
@@ -66,13 +66,13 @@ Answer WholeSlotMoves::shown() {
 // Greater than any that is known, so that the claim outweighs the old owner's, and by `lead` more than the next one.
 void WholeSlotMoves::take_newest_epoch(uint64_t lead) {
   uint64_t others =
-      acceptor_.current_epoch().value - (acceptor_.current_epoch().value == self_->config_epoch.value ? 1 : 0);
+      acceptor_->current_epoch().value - (acceptor_->current_epoch().value == self_->config_epoch.value ? 1 : 0);
   for (const Node* n : *nodes_) {
     if (n != self_) others = std::max(others, n->config_epoch.value);
   }
   if (lead == 0 && self_->config_epoch.value > others) return;
-  acceptor_.observe_epoch(CurrentEpoch(std::max(acceptor_.current_epoch().value, others) + 1 + lead));
-  nodes_->set_config_epoch(*self_, ConfigEpoch(acceptor_.current_epoch().value));
+  acceptor_->observe_epoch(CurrentEpoch(std::max(acceptor_->current_epoch().value, others) + 1 + lead));
+  nodes_->set_config_epoch(*self_, ConfigEpoch(acceptor_->current_epoch().value));
   step_->notice(fmt::format("New configEpoch set to {}", self_->config_epoch.value));
 }
 
@@ -93,7 +93,7 @@ Answer WholeSlotMoves::handle(const request::LeaveSlots& r) {
                                                  moves_.migrating[s->value].view()));
   }
   if (!copies_.has_settled_data()) return refuse(Kind::kUndecided, kCopyInDoubt);
-  if (acceptor_.claim_about(self_->id) != nullptr || !own_.arrival.from.is_null()) {
+  if (acceptor_->claim_about(self_->id) != nullptr || !own_.arrival.from.is_null()) {
     return refuse(Kind::kUndecided, "TRYAGAIN An earlier move of slots is not decided yet");
   }
   // Until then its predecessor may be elected, with other contents of these slots.
@@ -113,7 +113,7 @@ OrRefusal<const Node*> WholeSlotMoves::check_import(const SlotSet& slots, const 
   const auto source = other_primary(from);
   if (!source) return source;
   if (!copies_.has_settled_data()) return refuse(Kind::kUndecided, kCopyInDoubt);
-  if (moves_.arrival.offered || acceptor_.claim_about(self_->id) != nullptr) {
+  if (moves_.arrival.offered || acceptor_->claim_about(self_->id) != nullptr) {
     return refuse(Kind::kUndecided, "TRYAGAIN An earlier move of slots is not decided yet");
   }
   if (const auto s = first_not_of(slots, *source)) {

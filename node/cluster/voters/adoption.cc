@@ -1,10 +1,10 @@
 // Founds the first list, and adopts the lists that peers show. docs/internals/voters.md says why each case is safe.
 #include <fmt/core.h>
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voters.h"
@@ -34,7 +34,7 @@ void Voters::adopt(const bus::VoterList& next, MadeBy by) {
   proposer_ = {};
   // Votes that were given under one version do not count under another.
   if (election_.has_asked()) election_.cancel();
-  acceptor_.forget_candidate();
+  acceptor_->forget_candidate();
   files_->must_save_state_file();
   files_->save_nodes_conf();  // It has the epoch that came with the list.
   step_->changed(Urgency::kNow);
@@ -53,7 +53,7 @@ void Voters::found_list(uint64_t version, bool primaries) {
 bool Voters::may_found_small_list() const {
   if (!is_slot_owner(*self_) || slots_.assigned() < kSlotCount || wants_primaries()) return false;
   // An open claim may have made a third slot owner, and with it a majority without the founder.
-  if (now() - slots_.changed_at() < kFoundingDelay || !acceptor_.claims().empty()) return false;
+  if (now() - slots_.changed_at() < kFoundingDelay || !acceptor_->claims().empty()) return false;
   return std::ranges::all_of(*nodes_, [&](const Node* n) {
     const bool has_no_list = n->is_guccho() && links_->is_reachable(*n) && n->own.meant && n->own.electorate_tag == 0;
     return n == self_ || (has_no_list && !(is_slot_owner(*n) && n->id < self_->id));

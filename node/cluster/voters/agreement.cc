@@ -1,11 +1,11 @@
 // The voters agree on the next version of the list by single-decree Paxos. Each answer is on disk before it leaves.
 #include <tuple>
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/invariant.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/voters/voters.h"
 
@@ -124,7 +124,7 @@ bool Voters::has_enough_answers() const {
   if (!list().joint) return proposer_.answers.size() >= quorum();
   Tally answered = tally();
   for (const NodeId& id : proposer_.answers) {
-    if (const Node* n = nodes_->find(id)) answered.add(*n, acceptor_.may_be_deposed(id, acceptor_.votes()));
+    if (const Node* n = nodes_->find(id)) answered.add(*n, acceptor_->may_be_deposed(id, acceptor_->votes()));
   }
   return answered.is_majority();
 }

@@ -1,8 +1,8 @@
 // Which copies may serve after an outage. The simulator checks that they then do.
 #include <gtest/gtest.h>
 
-#include "node/cluster/quorum/epoch_clock.h"
-#include "node/cluster/quorum/roster_store.h"
+#include "node/cluster/acceptor/epoch_clock.h"
+#include "node/cluster/acceptor/in_sync_sets.h"
 #include "tests/unit/cluster/fabric.h"
 
 namespace guccho::cluster {
@@ -77,7 +77,7 @@ TEST(ProvisionalRoster, KeepsThePredecessorAndItsNewestMembersUntilTheFirstRealO
   const bus::Roster::Entry old{rng.node_id(), 1};
   const bus::Roster::Entry winner{rng.node_id(), 3};
   const bus::Roster::Entry sibling{rng.node_id(), 5};
-  RosterStore store;
+  InSyncSets store;
   store.store({.primary = old.node, .epoch = ConfigEpoch(1), .number = 1, .members = {winner, sibling}});
   store.store({.primary = winner.node, .epoch = ConfigEpoch(2), .members = {old}});
   EXPECT_EQ(store.members_of(winner.node), (Members{old, sibling}));

@@ -1,8 +1,7 @@
 // When a promise of the acceptor, or its knowledge of the owners, stands in the way of a proposal.
 #include <fmt/core.h>
 
-#include "node/cluster/quorum/acceptor.h"
-#include "node/cluster/roles/roster.h"
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/slot_owners.h"
 
@@ -13,8 +12,8 @@ std::optional<std::string> text_if(bool holds, const char* text) {
   return holds ? std::optional<std::string>(text) : std::nullopt;
 }
 
-bool is_named_in(const bus::Roster& roster, const NodeId& node) {
-  return std::ranges::count(roster.members, node, &bus::Roster::Entry::node) != 0;
+bool is_named_in(const InSyncSet& set, const NodeId& node) {
+  return std::ranges::count(set.members, node, &InSyncSet::Entry::node) != 0;
 }
 
 }  // namespace
@@ -69,10 +68,10 @@ std::optional<std::string> Acceptor::find_newer_owner(const Proposal& proposal) 
   return newer;
 }
 
-// A roster that names the candidate takes nothing from it. This node's own candidacy counts as a vote.
+// An in-sync set that names the candidate takes nothing from it. This node's own candidacy counts as a vote.
 std::optional<NodeId> Acceptor::find_open_vote(const Proposal& proposal, bool of_reelection) const {
-  const auto threatens_roster = [&](const bus::OpenVote& vote) {
-    return is_against(vote, *proposal.proposer) && !is_named_in(*proposal.roster, vote.candidate);
+  const auto threatens_set = [&](const bus::OpenVote& vote) {
+    return is_against(vote, *proposal.proposer) && !is_named_in(*proposal.set, vote.candidate);
   };
   // A vote about the predecessor of a winner may still depose that winner.
   const auto threatens = [this](const bus::OpenVote& vote, const NodeId& primary) {
@@ -81,12 +80,12 @@ std::optional<NodeId> Acceptor::find_open_vote(const Proposal& proposal, bool of
   };
   const bus::Claim* claim = proposal.claim;
   if (const std::optional<bus::OpenVote> own = own_candidacy(); own && !of_reelection) {
-    if (claim != nullptr ? own->primary == claim->from || own->primary == claim->to : threatens_roster(*own))
+    if (claim != nullptr ? own->primary == claim->from || own->primary == claim->to : threatens_set(*own))
       return self_->id;
   }
   for (const bus::OpenVote& vote : votes_) {
     if ((vote.candidate == vote.primary) != of_reelection) continue;
-    if (claim != nullptr ? threatens(vote, claim->from) || threatens(vote, claim->to) : threatens_roster(vote)) {
+    if (claim != nullptr ? threatens(vote, claim->from) || threatens(vote, claim->to) : threatens_set(vote)) {
       return vote.candidate;
     }
   }
@@ -110,8 +109,8 @@ bool Acceptor::has_refused(const bus::Claim& claim) const {
 
 bool Acceptor::may_be_elected(const Node& candidate, const bus::Standing& standing) const {
   const NodeId& primary = candidate.primary->id;
-  return rosters_.binding(primary) == nullptr || standing.accepts_loss ||
-         std::ranges::count(rosters_.members_of(primary), bus::Roster::Entry{candidate.id, standing.boot}) != 0;
+  return sets_.binding(primary) == nullptr || standing.accepts_loss ||
+         std::ranges::count(sets_.members_of(primary), InSyncSet::Entry{candidate.id, standing.boot}) != 0;
 }
 
 // A win by this vote would still take slots from their owner.
@@ -120,7 +119,7 @@ bool Acceptor::still_matters(const bus::OpenVote& vote) const {
   if (!nodes_->contains(vote.candidate) || primary == nullptr) return false;
   if (primary->is_primary()) return primary->config_epoch.value <= vote.epoch.value;
   // It has a successor, which may have won in an earlier epoch.
-  return rosters_.binding(vote.candidate) != nullptr &&
+  return sets_.binding(vote.candidate) != nullptr &&
          (primary->primary == nullptr || primary->primary->config_epoch.value < vote.epoch.value);
 }
 

@@ -1,5 +1,5 @@
 // How a round takes answers in and counts them.
-#include "node/cluster/quorum/round.h"
+#include "node/cluster/acceptor/round.h"
 
 #include "node/cluster/voters/voters.h"
 
@@ -51,7 +51,7 @@ bool Round::has_refused(const NodeId& voter) const {
 }
 
 Tally Round::count(std::span<const NodeId> voters, bool with_self) const {
-  const Acceptor& acceptor = context_->acceptor_;
+  const Acceptor& acceptor = *context_->acceptor_;
   Tally tally = context_->voters_->tally();
   const auto add_voter = [&](const NodeId& id) {
     const Node* voter = context_->nodes_->find(id);

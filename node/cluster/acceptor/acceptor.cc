@@ -1,9 +1,8 @@
 // How promises are made, kept and ended. obstacles.cc says when one stands in the way of a proposal.
-#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/acceptor/acceptor.h"
 
+#include "node/cluster/acceptor/conflicts.h"
 #include "node/cluster/files/state_files.h"
-#include "node/cluster/quorum/conflicts.h"
-#include "node/cluster/roles/roster.h"
 #include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
@@ -25,7 +24,7 @@ void Acceptor::restore(const PersistedData& stored) {
   votes_ = stored.own.votes;
   claims_ = stored.own.claims;
   refused_up_to_ = stored.own.refused_up_to;
-  rosters_ = RosterStore(stored.own.rosters);
+  sets_ = InSyncSets(stored.own.rosters);
   for (const bus::Claim& claim : claims_) epochs_.observe(CurrentEpoch(claim.epoch.value));
 }
 
@@ -33,7 +32,7 @@ void Acceptor::store(OwnState& state) const {
   state.claims = claims_;
   state.refused_up_to = refused_up_to_;
   state.votes = votes_;
-  state.rosters = rosters_.all();
+  state.rosters = sets_.all();
 }
 
 std::optional<Objection> Acceptor::judge(const Proposal& proposal) const {
@@ -58,7 +57,7 @@ void Acceptor::promise(const Proposal& proposal) {
       epochs_.vote_for(proposer->id);
       // Other candidates never tell that they have lost.
       if (proposer->version.knows_claims()) remember_vote({proposer->id, proposer->primary->id, proposal.epoch});
-      if (proposal.standing != bus::Standing()) void_rosters_of(proposer->id, ConfigEpoch(proposal.epoch.value));
+      if (proposal.standing != bus::Standing()) void_in_sync_sets_of(proposer->id, ConfigEpoch(proposal.epoch.value));
       return files_->save_now();
     case Decision::kReelection:
       if (epochs_.has_voted_for(proposer->id, proposal.epoch)) return;
@@ -71,10 +70,10 @@ void Acceptor::promise(const Proposal& proposal) {
       // Each later election in that shard then has a greater epoch.
       if (epochs_.abstain_up_to(proposal.epoch)) files_->save_now();
       return;
-    case Decision::kRoster:
-      // Each roster is stored when it arrives, since that can only prevent an election.
-      return require(rosters_.of(proposer->id) == proposal.roster,
-                     "a voter confirms only the newest roster that it has");
+    case Decision::kInSyncSet:
+      // Each in-sync set is stored when it arrives, since that can only prevent an election.
+      return require(sets_.of(proposer->id) == proposal.set,
+                     "a voter confirms only the newest in-sync set that it has");
   }
 }
 
@@ -92,20 +91,20 @@ void Acceptor::store_claim(const bus::Claim& claim) {
   files_->save_state_file_with_nodes();
 }
 
-void Acceptor::store_roster(const bus::Roster& roster) {
-  if (!rosters_.store(roster)) return;
+void Acceptor::store_in_sync_set(const InSyncSet& set) {
+  if (!sets_.store(set)) return;
   files_->save_state_file_with_nodes();
-  if (roster.primary == self_->shard_primary().id) step_->changed(Urgency::kNow);
+  if (set.primary == self_->shard_primary().id) step_->changed(Urgency::kNow);
 }
 
 // The candidate may have been a primary before. Its members of that time lack the writes of its successors.
-void Acceptor::void_rosters_of(const NodeId& candidate, ConfigEpoch epoch) {
-  store_roster({.primary = candidate, .epoch = epoch});
+void Acceptor::void_in_sync_sets_of(const NodeId& candidate, ConfigEpoch epoch) {
+  store_in_sync_set({.primary = candidate, .epoch = epoch});
 }
 
-void Acceptor::learn_rosters(const bus::Ledger& ledger) {
-  for (const bus::Roster& roster : ledger.rosters) {
-    if (nodes_->contains(roster.primary)) store_roster(roster);
+void Acceptor::learn_in_sync_sets(const bus::Ledger& ledger) {
+  for (const InSyncSet& set : ledger.rosters) {
+    if (nodes_->contains(set.primary)) store_in_sync_set(set);
   }
 }
 
@@ -133,7 +132,7 @@ void Acceptor::drop_claim(const bus::Claim& claim) {
 
 void Acceptor::drop_outdated() {
   const bool had_votes = std::erase_if(votes_, [this](const bus::OpenVote& vote) { return !still_matters(vote); }) != 0;
-  if (rosters_.drop_forgotten(*nodes_) || had_votes) files_->prune_state_file_later();
+  if (sets_.drop_forgotten(*nodes_) || had_votes) files_->prune_state_file_later();
 }
 
 void Acceptor::reset(bool is_hard) {
@@ -141,18 +140,27 @@ void Acceptor::reset(bool is_hard) {
   votes_.clear();
   claims_.clear();
   refused_up_to_ = ConfigEpoch();
-  rosters_ = RosterStore();
+  sets_ = InSyncSets();
   if (is_hard) epochs_ = EpochClock();
 }
 
 bus::Ledger Acceptor::ledger() const {
-  bus::Ledger ledger{.owners = {}, .claims = claims_, .votes = votes_, .rosters = rosters_.all()};
+  bus::Ledger ledger{.owners = {}, .claims = claims_, .votes = votes_, .rosters = sets_.all()};
   for (const Node* n : *nodes_) {
     if (is_slot_owner(*n)) ledger.owners.push_back({n->config_epoch, n->id, slots_.claimed_by(*n)});
   }
   // The receiver must see a slot pass to its new owner before the old owner takes a greater epoch.
   std::ranges::stable_sort(ledger.owners, {}, &bus::UpdateBody::config_epoch);
   return ledger;
+}
+
+void Acceptor::audit() const {
+  for (const bus::OpenVote& vote : votes_) {
+    require(std::ranges::count(votes_, vote.candidate, &bus::OpenVote::candidate) == 1,
+            "a voter keeps only its newest vote for a candidate");
+  }
+  for (const bus::Claim& claim : claims_)
+    require(claim.epoch.value <= current_epoch().value, "a voter has seen the epoch of each claim that it holds");
 }
 
 bool Acceptor::holds(const bus::Claim& claim) const {

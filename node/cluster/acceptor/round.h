@@ -1,4 +1,4 @@
-// The voters' answers to one proposal. Elections, re-elections, claims, epochs and rosters all count theirs here.
+// The voters' answers to one proposal. Elections, re-elections, claims, epochs and in-sync sets all count theirs here.
 //
 // Two decisions exclude each other because their majorities share a voter. But the voters change: by a failover in
 // another shard, and by a primary's first or last slots. So each answer carries a ledger, which has the owners, claims
@@ -8,8 +8,8 @@
 #include <span>
 #include <vector>
 
+#include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/context.h"
-#include "node/cluster/quorum/acceptor.h"
 #include "node/cluster/voters/tally.h"
 
 namespace guccho::cluster {

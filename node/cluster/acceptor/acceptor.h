@@ -1,18 +1,22 @@
-// All that this node has promised as a voter: votes, re-elections, slot claims, epochs and rosters.
+// Keeps the promises that this node makes as a voter. docs/internals/acceptor.md has the design.
 //
-// Only this class changes these promises, and it asks for their write to disk in the same step. It makes a new promise
-// only if no row of conflicts.h forbids it. See docs/internals/acceptor.md.
+// States:    it holds the last epoch in which it voted, its open votes, its slot claims, and each in-sync set. It makes
+//            a new promise only if no row of conflicts.h forbids it.
+// Messages:  none of its own. Each request to the voters and each answer carries the sender's ledger.
+// Saved:     each promise is written in the step that makes it. nodes.conf has the epochs, and the state file the rest.
+// Waits:     no promise times out. An open vote ends when its candidate tells the outcome, or when its primary has a
+//            later epoch. A claim ends when the voters have decided it.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "node/cluster/acceptor/epoch_clock.h"
+#include "node/cluster/acceptor/in_sync_sets.h"
+#include "node/cluster/acceptor/proposal.h"
 #include "node/cluster/context.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/quorum/epoch_clock.h"
-#include "node/cluster/quorum/proposal.h"
-#include "node/cluster/quorum/roster_store.h"
 
 namespace guccho::cluster {
 
@@ -38,14 +42,14 @@ class Acceptor : Context {
   void note_win(CurrentEpoch epoch) { epochs_.abstain_up_to(epoch); }
   // The source makes its claim valid by storing it.
   void store_claim(const bus::Claim& claim);
-  void store_roster(const bus::Roster& roster);
-  // With a vote for the candidate, or its promotion.
-  void void_rosters_of(const NodeId& candidate, ConfigEpoch epoch);
+  void store_in_sync_set(const InSyncSet& set);
+  // A vote for the candidate, or its promotion, ends the sets from its earlier time as a primary.
+  void void_in_sync_sets_of(const NodeId& candidate, ConfigEpoch epoch);
 
   // --- what other nodes tell ---
   void observe_epoch(CurrentEpoch epoch) { epochs_.observe(epoch); }
-  void learn_rosters(const bus::Ledger& ledger);
-  // For a node that is about to become a voter: it stands in for the voters before it.
+  void learn_in_sync_sets(const bus::Ledger& ledger);
+  // A new voter takes over the promises of the voters before it.
   void inherit_promises(const bus::Ledger& ledger);
   void remember_vote(const bus::OpenVote& vote);
 
@@ -54,12 +58,14 @@ class Acceptor : Context {
   void close_votes(const NodeId& candidate, CurrentEpoch epoch);
   // The claim is decided, or can never be.
   void drop_claim(const bus::Claim& claim);
-  // Drops the votes that can depose nobody any more, and the rosters of forgotten nodes.
+  // Drops the votes that can depose nobody any more, and the in-sync sets of forgotten nodes.
   void drop_outdated();
   // The last vote is not sent again, since it was counted under another voter list.
   void forget_candidate() { epochs_.forget_candidate(); }
   // CLUSTER RESET. Only a hard reset, which takes a new node ID, forgets the epochs.
   void reset(bool is_hard);
+
+  void audit() const;
 
   // --- the state ---
   CurrentEpoch current_epoch() const { return epochs_.current(); }
@@ -69,9 +75,9 @@ class Acceptor : Context {
   }
   const std::vector<bus::OpenVote>& votes() const { return votes_; }
   const std::vector<bus::Claim>& claims() const { return claims_; }
-  const RosterStore& rosters() const { return rosters_; }
+  const InSyncSets& in_sync_sets() const { return sets_; }
   ConfigEpoch refused_up_to() const { return refused_up_to_; }
-  // Returns the owners, claims, votes and rosters that this node knows.
+  // Returns the owners, claims, votes and in-sync sets that this node knows.
   bus::Ledger ledger() const;
   bool holds(const bus::Claim& claim) const;
   // Returns the first open claim that names the node, or null.
@@ -110,7 +116,7 @@ class Acceptor : Context {
   std::vector<bus::OpenVote> votes_;
   std::vector<bus::Claim> claims_;
   ConfigEpoch refused_up_to_;
-  RosterStore rosters_;
+  InSyncSets sets_;
 };
 
 // Keeps the newest vote for each candidate. Returns false if the list is as it was.

@@ -3,7 +3,7 @@
 // tests/model has the same table, and shows a counterexample for the removal of each row.
 #pragma once
 
-#include "node/cluster/quorum/proposal.h"
+#include "node/cluster/acceptor/proposal.h"
 
 namespace guccho::cluster {
 
@@ -28,8 +28,8 @@ inline constexpr Conflict kConflicts[] = {
     {Decision::kEpoch,      Obstacle::kNewerOwner},
     {Decision::kEpoch,      Obstacle::kOpenVote},
     {Decision::kEpoch,      Obstacle::kOpenReelection},
-    {Decision::kRoster,     Obstacle::kOpenVote},
-    {Decision::kRoster,     Obstacle::kOpenReelection},
+    {Decision::kInSyncSet,  Obstacle::kOpenVote},
+    {Decision::kInSyncSet,  Obstacle::kOpenReelection},
 };
 // clang-format on
 

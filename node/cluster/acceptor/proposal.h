@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include "node/cluster/acceptor/in_sync_sets.h"
 #include "node/cluster/common/node.h"
 
 namespace guccho::cluster {
@@ -14,7 +15,7 @@ enum class Decision : uint8_t {
   kReelection,  // a primary ends the election of a failed candidate
   kClaim,       // slots pass to another primary
   kEpoch,       // a primary takes a new config epoch
-  kRoster,      // these replicas of a primary are in sync
+  kInSyncSet,   // these replicas of a primary are in sync
 };
 
 // What a voter has promised or learnt.
@@ -25,7 +26,7 @@ enum class Obstacle : uint8_t {
   kOpenReelection,  // the same for a re-election in that shard
   kOpenClaim,       // it holds a claim about the primary
   kRefusedClaim,    // it has refused the claim for good
-  kLeftOut,         // the newest roster that it has leaves the candidate out
+  kLeftOut,         // the newest in-sync set that it has leaves the candidate out
 };
 
 // It points into the request, and lives for one call of the acceptor.
@@ -36,7 +37,7 @@ struct Proposal {
   const bus::Header* request = nullptr;
   bus::Standing standing = {};
   const bus::Claim* claim = nullptr;
-  const bus::Roster* roster = nullptr;
+  const InSyncSet* set = nullptr;
 
   // The candidate's primary must be known.
   static Proposal of_vote(const Node& candidate, const bus::Header& request, const bus::Standing& standing) {
@@ -54,8 +55,8 @@ struct Proposal {
     return {
         .decision = Decision::kEpoch, .proposer = &primary, .epoch = CurrentEpoch(claim.epoch.value), .claim = &claim};
   }
-  static Proposal of_roster(const Node& primary, const bus::Roster& roster) {
-    return {.decision = Decision::kRoster, .proposer = &primary, .roster = &roster};
+  static Proposal of_in_sync_set(const Node& primary, const InSyncSet& set) {
+    return {.decision = Decision::kInSyncSet, .proposer = &primary, .set = &set};
   }
 };
 
