@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/decisions/claims.h"
 #include "node/cluster/decisions/election.h"
 #include "node/cluster/decisions/election_timing.h"
@@ -31,25 +32,18 @@
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/copy_age.h"
-#include "node/cluster/queries/fitness.h"
 #include "node/cluster/queries/move_checks.h"
 #include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/queries/siblings.h"
+#include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/arrival.h"
-#include "node/cluster/roles/generations.h"
 #include "node/cluster/roles/leftovers.h"
-#include "node/cluster/roles/lost_writes.h"
 #include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/roles/members.h"
-#include "node/cluster/roles/outdated_copy.h"
 #include "node/cluster/roles/ownership.h"
-#include "node/cluster/roles/recovery.h"
 #include "node/cluster/roles/replica_migration.h"
-#include "node/cluster/roles/restart_check.h"
 #include "node/cluster/roles/role_changes.h"
-#include "node/cluster/roles/roots.h"
 #include "node/cluster/roles/roster.h"
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/roles/whole_slots.h"
@@ -70,24 +64,18 @@ struct Core : CoreState {
   Incarnations incarnations{*this};
   Voters voters{*this};
   Acceptor acceptor{*this};
+  LocalCopy copy{*this};
+  Recovery recovery{*this};
   MoveChecks move_checks{*this};
   RosterChecks roster_checks{*this};
-  Copies copies{*this};
   CopyAge copy_age{*this};
   Siblings siblings{*this};
-  FitnessChecks fitness{*this};
-  LostWrites lost_writes{*this};
-  Roots roots{*this};
   Leftovers leftovers{*this};
-  OutdatedCopy outdated_copy{*this};
   MoveNews move_news{*this};
   ManualFailovers manual_failovers{*this};
-  Generations generations{*this};
   RoleChanges roles{*this};
   Rosters rosters{*this};
   InSyncReplicas in_sync{*this};
-  Recovery recovery{*this};
-  RestartChecks restart_checks{*this};
   WholeSlotMoves whole_slots{*this};
   Arrivals arrivals{*this};
   Ownership ownership{*this};

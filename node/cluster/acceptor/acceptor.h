@@ -17,6 +17,7 @@
 #include "node/cluster/acceptor/proposal.h"
 #include "node/cluster/context.h"
 #include "node/cluster/persisted.h"
+#include "node/cluster/roles/ownership.h"
 
 namespace guccho::cluster {
 

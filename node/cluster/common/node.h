@@ -77,7 +77,6 @@ struct Node {
   mutable NodeId voted_replica;
   mutable std::optional<Instant> orphaned_since;
   mutable bool knows_our_slots = true;
-  mutable bus::ShardRoot root;
   mutable NodeIndex view_index = kNoNode;
 
   bool has(uint16_t flag) const { return (flags & flag) != 0; }

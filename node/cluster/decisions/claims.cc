@@ -16,10 +16,9 @@
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/queries/move_checks.h"
-#include "node/cluster/roles/ownership.h"
+#include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/state/candidacy.h"
-#include "node/cluster/state/local_data.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
@@ -160,7 +159,7 @@ std::string Claims::why_not_hand_over(const bus::Claim& claim) {
     return "The slots or the target have changed since the move began";
   if (acceptor_->claim_about(self_->id) != nullptr) return "An earlier move of slots is not decided yet";
   if (manual_.until) return "This node hands its slots to a replica";
-  if (service_.absence.active || data_.awaiting.active) return "This node may have been replaced";
+  if (service_.absence.active || recovery_->is_awaiting_takeover()) return "This node may have been replaced";
   return move_checks_.obstacle_to_claim(claim);
 }
 

@@ -4,20 +4,18 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/decisions/election_timing.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/copy_age.h"
 #include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/queries/siblings.h"
-#include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/state/candidacy.h"
-#include "node/cluster/state/local_data.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voters.h"
@@ -40,14 +38,14 @@ bool Election::forced() const {
 // may have stood before us and failed: then it stands again.
 bool Election::sibling_holds_more() const {
   const NodeId& primary = self_->primary->id;
-  if (own_.held.source == primary) return false;
+  if (copy_->held().source == primary) return false;
   bool found = false;
   for (const Node* sibling : siblings_.electable()) {
     const Node& r = *sibling;
     const bool synced = r.generation_heard && r.generation.held_source == primary && !r.generation.held_partial;
     // A restarted one does not stand by itself. The primary asks it on its return, or an order promotes it.
     const bool loads = r.generation.receiving && r.generation.held_source == primary;
-    found |= (synced || loads || copies_.is_ahead(r, primary, *self_)) && !r.has(bus::kFlagPfail | bus::kFlagFail);
+    found |= (synced || loads || copy_->is_ahead(r, primary, *self_)) && !r.has(bus::kFlagPfail | bus::kFlagFail);
   }
   return found;
 }
@@ -75,16 +73,16 @@ const char* Election::reason_not_to_stand() {
     return "NoAutomaticFailover: fewer than three voters: only a proof of death (CLUSTER FAILOVER TAKEOVER) may raise "
            "us";
   }
-  if (data_.replication.diverged) {
+  if (copy_->replication().diverged) {
     return "ReplicaDiverged: a write of the primary could not be applied here. CLUSTER FAILOVER FORCE accepts its loss";
   }
-  if (own_.outdated) {
+  if (copy_->is_outdated()) {
     return "CopyOutdated: this replica lacks the keys of slots that have moved to its shard. A node with these keys "
            "must come back; or an administrator sends CLUSTER FAILOVER FORCE ACCEPT-LOSS";
   }
-  if (roster_checks_.is_member()) return copies_.primary_is_back_with_more() ? kPrimaryIsBack : nullptr;
+  if (roster_checks_.is_member()) return copy_->primary_is_back_with_more() ? kPrimaryIsBack : nullptr;
   if (const char* reason = copy_age_.data_too_old(); reason != nullptr) return reason;
-  if (copies_.primary_is_back_with_more()) return kPrimaryIsBack;
+  if (copy_->primary_is_back_with_more()) return kPrimaryIsBack;
   return sibling_holds_more() ? "OlderData: we never synced with the failed primary, and a sibling did" : nullptr;
 }
 
@@ -135,7 +133,7 @@ void Election::ask_for_votes() {
   e.ask(now(), {acceptor_->begin_epoch(e.shards_ahead()), self_->primary->config_epoch, roster_checks_.own_standing(),
                 roster_checks_.primary_as_member()});
   votes_ = Round(*this);
-  data_.sightings.clear();
+  copy_->forget_witnesses();
   files_->save_now();
   step_->notice(fmt::format("Starting a failover election in epoch {}.", e.epoch().value));
   step_->count("guccho_cluster_elections_started_total");
@@ -172,7 +170,7 @@ void Election::count_votes() {
   }
   if (!votes_.is_won(false)) return;
   // What it was asked for must still be so: the primary has failed, or it waits for us.
-  if (!forced() && (self_->primary == nullptr || !self_->primary->failed() || copies_.primary_is_back_with_more()))
+  if (!forced() && (self_->primary == nullptr || !self_->primary->failed() || copy_->primary_is_back_with_more()))
     return;
   if (self_->config_epoch.value < e.epoch().value) nodes_->set_config_epoch(*self_, ConfigEpoch(e.epoch().value));
   acceptor_->note_win(e.epoch());
@@ -192,19 +190,18 @@ void Election::on_auth_ack(const Node& sender, const bus::Message& m) {
     return;  // of an election that has expired, perhaps while we were frozen
   if (voters_->votes_by_list() && (!h.own || !voters_->names_our_list(*h.own))) return;
   if (const auto* body = std::get_if<bus::ClaimBody>(&m.body); body != nullptr && body->witness) {
-    if (!votes_.has_accepted(sender.id))
-      data_.sightings.push_back({body->witness->primary, now() - body->witness->age});
+    if (!votes_.has_accepted(sender.id)) copy_->note_witness(*body->witness);
   }
   votes_.add_acceptance(sender.id);
   count_votes();
 }
 
 bool Election::stands_for_election() {
-  return data_.loaded && reason_not_to_stand() == nullptr;
+  return copy_->is_loaded() && reason_not_to_stand() == nullptr;
 }
 
 void Election::run() {
-  if (!self_->is_replica() || self_->primary == nullptr || !data_.loaded) return;
+  if (!self_->is_replica() || self_->primary == nullptr || !copy_->is_loaded()) return;
   if (is_overtaken()) election_.cancel();
   if (const char* reason = reason_not_to_stand(); reason != nullptr) {
     report(reason);

@@ -6,12 +6,12 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/queries/siblings.h"
 #include "node/cluster/state/candidacy.h"
-#include "node/cluster/state/local_data.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -143,7 +143,7 @@ void ElectionTiming::begin_attempt(bool is_forced) {
   if (e.start() == now()) return;
   step_->notice(fmt::format("Start of election delayed by {} ms: this replica has rank {} at offset {}.",
                             std::chrono::ceil<Millis>(e.start() - now()).count(), rank,
-                            data_.replication.offset.value));
+                            copy_->replication().offset.value));
   // Siblings need our offset to know their rank.
   for (const Node* r : siblings_.electable()) {
     if (links_->is_open(*r)) gossip_->send(*r, bus::MessageType::kPong);

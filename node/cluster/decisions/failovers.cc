@@ -1,13 +1,13 @@
 // CLUSTER FAILOVER, and the orders that a Valkey primary gives on the replication link.
 #include "node/cluster/decisions/failovers.h"
 
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/state/candidacy.h"
-#include "node/cluster/state/local_data.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/voters/voters.h"
@@ -27,7 +27,7 @@ Answer Failovers::request_failover(const request::Failover& order) {
     return refuse(Refusal::Kind::kPrimaryUnreachable,
                   "ERR Master is down or failed, please use CLUSTER FAILOVER FORCE");
   }
-  if (!data_.loaded) return refuse(Refusal::Kind::kLoading, "LOADING Redis is loading the dataset in memory");
+  if (!copy_->is_loaded()) return refuse(Refusal::Kind::kLoading, "LOADING Redis is loading the dataset in memory");
   if (mode != Mode::kDefault && !order.accepts_loss) {
     const auto kept = roster_checks_.check_promise("A forced failover", "Add ACCEPT-LOSS to force it all the same");
     if (!kept) return std::unexpected(kept.error());

@@ -11,14 +11,15 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/queries/move_checks.h"
+#include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/state/candidacy.h"
-#include "node/cluster/state/local_data.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voters.h"
@@ -47,7 +48,8 @@ bool Reelection::has_live_rival(const Node& primary) {
 }
 
 bool Reelection::needs_reelection() {
-  if (!is_slot_owner(*self_) || !data_.loaded || data_.awaiting.active || !files_->can_save()) return false;
+  if (!is_slot_owner(*self_) || !copy_->is_loaded() || recovery_->is_awaiting_takeover() || !files_->can_save())
+    return false;
   const auto has_failed = [&](const bus::OpenVote& vote) { return is_for_failed_rival(vote, *self_); };
   const bool has_failed_rival =
       std::ranges::any_of(acceptor_->votes(), has_failed) || (rival_during_move_ && has_failed(*rival_during_move_));

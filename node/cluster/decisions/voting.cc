@@ -5,10 +5,10 @@
 
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/acceptor/proposal.h"
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/queries/copy.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -69,7 +69,7 @@ void Voting::on_auth_request(const Node& sender, const bus::Message& request) {
                    .body = bus::EmptyBody{}};
     m.header.current_epoch = acceptor_->last_vote();
     if (sender.version.knows_claims())
-      m.body = bus::ClaimBody{.ledger = acceptor_->ledger(), .witness = copies_.witness_for(sender)};
+      m.body = bus::ClaimBody{.ledger = acceptor_->ledger(), .witness = copy_->witness_for(sender)};
     links_->send(sender, std::move(m));
   };
   if (acceptor_->has_voted_for(sender.id, h.current_epoch) && files_->can_save()) {

@@ -2,6 +2,7 @@
 #include "node/cluster/dispatch/dispatcher.h"
 
 #include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/decisions/claims.h"
 #include "node/cluster/decisions/election.h"
 #include "node/cluster/decisions/failovers.h"
@@ -22,20 +23,18 @@
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
+#include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/arrival.h"
-#include "node/cluster/roles/generations.h"
 #include "node/cluster/roles/leftovers.h"
 #include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/roles/members.h"
-#include "node/cluster/roles/outdated_copy.h"
 #include "node/cluster/roles/ownership.h"
-#include "node/cluster/roles/recovery.h"
 #include "node/cluster/roles/replica_migration.h"
-#include "node/cluster/roles/restart_check.h"
-#include "node/cluster/roles/role_changes.h"
-#include "node/cluster/roles/roots.h"
 #include "node/cluster/roles/roster.h"
 #include "node/cluster/roles/shard_moves.h"
+#include "node/cluster/state/candidacy.h"
+#include "node/cluster/state/move_state.h"
+#include "node/cluster/state/service_state.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -57,6 +56,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
 
  void Dispatcher::restore(const PersistedData& stored) {
    files_->restore(stored);
+   copy_->restore(stored);
    voters_->restore(stored);
    acceptor_->restore(stored);
    snapshots_.publish_view();
@@ -89,7 +89,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
    gossip_->ping_at_random();
    visit_peers();
    manual_failovers_.tick();
-   recovery_.tick();
+   recovery_->tick();
    voters_->tick();
    ownership_.release_unclaimed();
    ownership_.review_spare_keys();
@@ -116,31 +116,51 @@ void deliver(const Kind& event, Receivers&... receivers) {
  }
 
  void Dispatcher::on_event(const DatasetLoaded& e) {
-   recovery_.on_event(e);
+   copy_->on_event(e);
+   if (self_->is_primary()) recovery_->on_loaded(e);
    leftovers_.on_event(e);
    ownership_.on_event(e);
  }
 
+ void Dispatcher::on_event(const DatasetStatus& e) {
+   copy_->on_event(e);
+   moves_.remains &= e.non_empty;
+ }
+
+ void Dispatcher::on_event(const ReplicationStatus& e) {
+   copy_->on_event(e);
+   if (manual_.until && self_->is_primary() && e.writes_stopped) manual_.writes_stopped = true;
+   manual_failovers_.tick();
+ }
+
+ // Votes that are on their way were asked for with the dropped data.
+ void Dispatcher::on_event(const DataDropped& e) {
+   if (self_->is_primary()) return;
+   copy_->on_event(e);
+   election_.cancel();
+   if (manual_.may_start) manual_failovers_.end();
+ }
+
  template <class Kind>
  void Dispatcher::on_event(const Kind& e) {
-   deliver(e, (port_probes_), *links_, *gossip_, (packets_), (requests_), (reports_), (generations_), (roles_),
-           (failovers_), (presence_), *files_);
+   deliver(e, (port_probes_), *links_, *gossip_, (packets_), (requests_), (reports_), *copy_, (failovers_), (presence_),
+           *files_);
  }
 
  void Dispatcher::review() {
    incarnations_->review();
-   restart_checks_.review();
+   recovery_->review();
    membership_->review();
    claims_.review();
    arrivals_.review();
    port_probes_.review();
-   outdated_copy_.review();
+   copy_->review_outdated();
    reliefs_.review();
    elections_.run();
    reelection_.run();
    presence_.check_presence();
    leftovers_.review();
-   roots_.review();
+   copy_->review_root();
    in_sync_.review();
    gossip_->send_news();
  }

@@ -20,6 +20,9 @@ class Dispatcher : Context {
   void on_event(const LinkEstablished& e);
   void on_event(const LinkFailed& e);
   void on_event(const DatasetLoaded& e);
+  void on_event(const DatasetStatus& e);
+  void on_event(const ReplicationStatus& e);
+  void on_event(const DataDropped& e);
   template <class Kind>
   void on_event(const Kind& e);
   void visit_peers();

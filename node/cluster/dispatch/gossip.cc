@@ -1,11 +1,11 @@
 // Gossip on its way in: what a known node says about others, and the extensions of its heartbeat.
 #include "node/cluster/dispatch/gossip.h"
 
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/roles/recovery.h"
-#include "node/cluster/roles/roots.h"
+#include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/roster.h"
 #include "node/cluster/voters/voters.h"
 
@@ -28,13 +28,15 @@ void GossipIntake::on_extensions(const Node& sender, const bus::Extensions& x) {
   membership_->on_names(sender, x);
   if (x.history) {
     membership_->on_history(sender, *x.history);
-    roots_.on_history_info(sender, *x.history);
+    copy_->on_history(sender, *x.history);
     incarnations_->compare_with_former_process(sender);
   }
   if (x.generation) {
     rosters_.compare_rosters(sender, *x.generation);
     membership_->on_generation(sender, x);
-    recovery_.on_generation(sender);
+    recovery_->on_generation(sender);
+    copy_->on_generation(sender);
+    if (&sender == self_->primary) recovery_->on_generation_of_primary();
   }
   if (x.voters) voters_->on_voter_list(sender, *x.voters);
   membership_->on_forgotten(sender, x.forgotten);

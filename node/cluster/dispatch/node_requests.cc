@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 
 #include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/decisions/epochs.h"
 #include "node/cluster/decisions/failovers.h"
 #include "node/cluster/files/state_files.h"
@@ -11,12 +12,10 @@
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/roster_checks.h"
+#include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/manual_failover.h"
-#include "node/cluster/roles/recovery.h"
 #include "node/cluster/roles/role_changes.h"
-#include "node/cluster/roles/roots.h"
 #include "node/cluster/state/candidacy.h"
-#include "node/cluster/state/local_data.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voters.h"
@@ -33,10 +32,10 @@ Answer NodeRequests::handle(const request::Replicate& r) {
   if (n == nullptr) return refuse_unknown(r.primary);
   if (n == self_) return refuse(Kind::kNamesSelf, "ERR Can't replicate myself");
   if (n->is_replica()) return refuse(Kind::kPeerIsReplica, "ERR I can only replicate a master, not a replica.");
-  if (self_->is_primary() && (self_->owns_slots() || !data_.non_empty.empty() || moves_.arrival.offered)) {
+  if (self_->is_primary() && (self_->owns_slots() || !copy_->non_empty().empty() || moves_.arrival.offered)) {
     return refuse(Kind::kNotEmpty, "ERR To set a master the node must be empty and without assigned slots.");
   }
-  if (self_->primary != n) roots_.release_redundant_copy();
+  if (self_->primary != n) copy_->release_redundant_copy();
   roles_.follow(*n, "CLUSTER REPLICATE");
   files_->must_save();
   return "OK";
@@ -49,9 +48,7 @@ Answer NodeRequests::handle(const request::Detach&) {
   manual_failovers_.end();
   moves_.of_primary = {};
   nodes_->set_shard_id(*self_, step_->rng.node_id());
-  own_.held = {.source = self_->id, .generation = own_.generation};
-  own_.outdated.reset();
-  data_.held_partial = false;
+  copy_->on_detach();
   files_->save_state_file();
   files_->must_save();
   step_->emit(FlushData{});
@@ -61,11 +58,12 @@ Answer NodeRequests::handle(const request::Detach&) {
 }
 
 Answer NodeRequests::handle(const request::Failover& r) {
-  return r.accepts_loss && data_.awaiting.active ? recovery_.accept_loss() : failovers_.request_failover(r);
+  return r.accepts_loss && recovery_->is_awaiting_takeover() ? recovery_->handle(request::AcceptLoss())
+                                                             : failovers_.request_failover(r);
 }
 
 Answer NodeRequests::handle(const request::Reset& r) {
-  if (self_->is_primary() && !data_.non_empty.empty()) {
+  if (self_->is_primary() && !copy_->non_empty().empty()) {
     return refuse(Kind::kNotEmpty, "ERR CLUSTER RESET can't be called with master nodes containing keys");
   }
   const bool was_replica = self_->is_replica();
@@ -83,9 +81,8 @@ Answer NodeRequests::handle(const request::Reset& r) {
     step_->emit(FlushData{});
     step_->emit(PromoteSelf{.reason = "CLUSTER RESET"});
   }
-  data_.awaiting = AwaitingTakeover();
-  data_.restart = RestartCheck();
-  own_ = OwnRecords{.generation = own_.generation};
+  recovery_->reset();
+  own_ = OwnRecords();
   nodes_->set_shard_id(*self_, step_->rng.node_id());
   voters_->reset(r.hard);
   acceptor_->reset(r.hard);
@@ -95,8 +92,7 @@ Answer NodeRequests::handle(const request::Reset& r) {
     membership_->take_new_id();
     step_->notice(fmt::format("Node hard reset, now I'm {}", self_->id.view()));
   }
-  own_.held = {.source = self_->id, .generation = own_.generation};
-  data_.held_partial = false;
+  copy_->reset();
   files_->save_state_file();
   files_->must_save();
   return "OK";
@@ -127,10 +123,6 @@ Answer NodeRequests::handle(const request::BumpEpoch&) {
 Answer NodeRequests::handle(const request::SaveConfig&) {
   files_->must_save();
   return "OK";
-}
-
-Answer NodeRequests::handle(const request::AcceptLoss&) {
-  return recovery_.accept_loss();
 }
 
 }  // namespace guccho::cluster

@@ -3,13 +3,11 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/decisions/election.h"
 #include "node/cluster/decisions/failovers.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/persisted.h"
 #include "node/cluster/roles/role_changes.h"
-#include "node/cluster/state/local_data.h"
-#include "node/cluster/state/node_facts.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -39,10 +37,11 @@ Answer ProofRequests::handle(const request::TakeoverOnProof& r) {
   }
   if (links_->is_open(*self_->primary))
     return refuse(Kind::kPeerAlive, "ERR The primary's bus link is up: it does not look dead from here");
-  if (!data_.loaded) return refuse(Kind::kLoading, "LOADING Redis is loading the dataset in memory");
-  if ((own_.held.source != r.node || origin_of(data_.history, *self_->primary) == Origin::kForeign) && !r.data_gone)
+  if (!copy_->is_loaded()) return refuse(Kind::kLoading, "LOADING Redis is loading the dataset in memory");
+  if ((copy_->held().source != r.node || copy_->origin_of(copy_->history(), *self_->primary) == Origin::kForeign) &&
+      !r.data_gone)
     return refuse(Kind::kNoCopy, "ERR This replica never held its primary's data");
-  if (own_.outdated && !r.data_gone)
+  if (copy_->is_outdated() && !r.data_gone)
     return refuse(Kind::kNoCopy, "ERR This replica lacks the keys of slots that have moved to its shard");
   step_->log(LogLevel::kWarning,
              fmt::format("Taking over from {}: a supervisor has proof of its death.", r.node.view()));

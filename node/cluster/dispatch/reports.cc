@@ -3,27 +3,18 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/roles/manual_failover.h"
-#include "node/cluster/state/local_data.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
-
-void Reports::on_event(const FilesFound& e) {
-  if (!data_.loaded) data_.history = e.history;
-}
-
-void Reports::on_event(const Fitness& e) {
-  data_.fitness = e;
-}
 
 void Reports::on_event(const ConfigChanged& e, Config& config) {
   const Announce& old = config_.announce;
@@ -41,33 +32,12 @@ void Reports::on_event(const ConfigChanged& e, Config& config) {
   }
 }
 
-void Reports::on_event(const DatasetStatus& e) {
-  data_.non_empty = e.non_empty;
-  data_.other_databases = e.other_databases;
-  moves_.remains &= e.non_empty;
-}
-
-void Reports::on_event(const ReplicationStatus& e) {
-  step_->changed(e.boot != data_.replication.boot ? Urgency::kTick : Urgency::kRefresh);
-  if (e.link_up || data_.replication.link_up) data_.linked_until = e.last_interaction;
-  if (data_.loaded) data_.history = e.history;
-  data_.replication = e;
-  if (manual_.until && self_->is_primary() && e.writes_stopped) manual_.writes_stopped = true;
-  manual_failovers_.tick();
-}
-
 void Reports::first_step() {
   step_->started = now();
   service_.started_as_primary = self_->is_primary() && self_->owns_slots();
   slots_.note_start();
   failures_->start();
-  if (self_->shard_id.is_null()) {
-    const Node* primary = self_->primary;
-    nodes_->set_shard_id(*self_,
-                         primary != nullptr && !primary->shard_id.is_null() ? primary->shard_id : step_->rng.node_id());
-    data_.shard_made_up = self_->is_primary() && self_->owns_slots();
-    files_->must_save_state_file();
-  }
+  copy_->start();
   for (const PersistedNode::Moving& m : moves_.dropped) {
     step_->log(LogLevel::kWarning,
                fmt::format("nodes.conf: slot {} moves to or from the unknown node {}: it does not move now",

@@ -9,11 +9,7 @@ class Reports : Context {
  public:
   using Context::Context;
 
-  void on_event(const FilesFound& e);
-  void on_event(const Fitness& e);
   void on_event(const ConfigChanged& e, Config& config);
-  void on_event(const DatasetStatus& e);
-  void on_event(const ReplicationStatus& e);
   void first_step();
 };
 

@@ -1,11 +1,12 @@
 // The checks that all requests share, and their replies.
 #include "node/cluster/dispatch/requests.h"
 
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/decisions/claims.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/queries/fitness.h"
+#include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/voters/voters.h"
@@ -39,7 +40,7 @@ void Requests::on_event(const ClientRequest& e) {
         Reply{.request = e.id,
               .result = refuse(Kind::kStateNotSaved, "ERR StateNotSaved: nothing was changed: " + files_->error())});
   }
-  if (const auto fit = fitness_.check_fitness(e.request); !fit) {
+  if (const auto fit = check_fitness(e.request); !fit) {
     return step_->emit(Reply{.request = e.id, .result = std::unexpected(fit.error())});
   }
   std::optional<Answer> known = std::visit(
@@ -47,8 +48,8 @@ void Requests::on_event(const ClientRequest& e) {
         if constexpr (std::is_same_v<Asked, request::HandOver>) {
           return claims_.begin_hand_over(e.id, r.claim);
         } else {
-          return ask_handler(r, *membership_, *failures_, *voters_, node_requests_, slot_requests_, proof_requests_,
-                             whole_slots_, arrivals_);
+          return ask_handler(r, *membership_, *failures_, *voters_, *recovery_, node_requests_, slot_requests_,
+                             proof_requests_, whole_slots_, arrivals_);
         }
       },
       e.request);
@@ -58,6 +59,29 @@ void Requests::on_event(const ClientRequest& e) {
                              std::holds_alternative<request::GiveSlots>(e.request);
   if (changes_owner && answer) return move_news_.answer_when_known(e.id, *answer);
   step_->emit(Reply{.request = e.id, .result = std::move(answer), .integer = number});
+}
+
+// A node that stops takes no slots and no role, since it would soon end with them. A stalled replica takes no role.
+OrRefusal<void> Requests::check_fitness(const Request& r) const {
+  using namespace request;
+  using enum Refusal::Kind;
+  const auto* failover = std::get_if<Failover>(&r);
+  const bool is_planned_failover = failover != nullptr && failover->mode == Failover::Mode::kDefault;
+  if (is_planned_failover && copy_->fitness().stopping) {
+    return refuse(kStopping,
+                  "ERR This node is stopping and takes no primary's role, please use CLUSTER FAILOVER FORCE");
+  }
+  if (is_planned_failover && copy_->fitness().is_stalled) {
+    return refuse(kNoCopy, "ERR This replica does not apply its primary's writes, see INFO replication");
+  }
+  const auto* receive = std::get_if<ReceiveSlots>(&r);
+  const bool brings_data =
+      (receive != nullptr && !receive->slots.empty()) || is_any<AddSlots, ExpectSlots, SetSlotImporting, Replicate>(r);
+  if (copy_->fitness().stopping && brings_data)
+    return refuse(kStopping, "ERR This node is stopping and takes no slots and no new role");
+  if (membership_->refuses_meets() && is_any<Meet>(r))
+    return refuse(kStopping, "ERR This node is stopping and joins no cluster");
+  return {};
 }
 
 // Slots may leave a node without a disk, and moves that are under way may end.

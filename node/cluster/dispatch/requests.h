@@ -12,6 +12,7 @@ class Requests : Context {
   void on_event(const ClientRequest& e);
 
  private:
+  OrRefusal<void> check_fitness(const Request& r) const;
   // Whether the request is refused while nothing can be saved.
   bool needs_disk(const Request& r) const;
 };

@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 
 #include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/persisted.h"
@@ -11,7 +12,6 @@
 #include "node/cluster/roles/leftovers.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/roles/shard_moves.h"
-#include "node/cluster/state/local_data.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/slot_owners.h"
 
@@ -54,7 +54,8 @@ Answer SlotRequests::handle(const request::DelSlots& r) {
 }
 
 Answer SlotRequests::handle(const request::FlushSlots&) {
-  if (!data_.non_empty.empty()) return refuse(Kind::kNotEmpty, "ERR DB must be empty to perform CLUSTER FLUSHSLOTS.");
+  if (!copy_->non_empty().empty())
+    return refuse(Kind::kNotEmpty, "ERR DB must be empty to perform CLUSTER FLUSHSLOTS.");
   slots_.unassign_all(*self_);
   moves_.migrating.clear();
   files_->must_save();
@@ -142,14 +143,14 @@ Answer SlotRequests::handle(const request::SetSlotNode& r) {
   if (!target) return std::unexpected(target.error());
   const Node& n = **target;
   const bool was_mine = slots_.owner(r.slot) == self_;
-  if (was_mine && &n != self_ && data_.non_empty.contains(r.slot)) {
+  if (was_mine && &n != self_ && copy_->non_empty().contains(r.slot)) {
     return refuse(
         Kind::kNotEmpty,
         fmt::format("ERR Can't assign hashslot {} to a different node while I still hold keys for this hash slot.",
                     r.slot.value));
   }
   // Nothing is left to migrate, whoever owns it now.
-  if (!data_.non_empty.contains(r.slot)) moves_.migrating.erase(r.slot.value);
+  if (!copy_->non_empty().contains(r.slot)) moves_.migrating.erase(r.slot.value);
   slots_.assign(r.slot, n);
   step_->changes.note_topology();
   if (was_mine && &n != self_ && !self_->owns_slots() && config_.allow_replica_migration) {

@@ -2,14 +2,13 @@
 #include "node/cluster/dispatch/snapshot.h"
 
 #include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/print.h"
-#include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/roster_checks.h"
-#include "node/cluster/state/local_data.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voters.h"
@@ -29,10 +28,10 @@ NodeView Snapshots::node_view(const Node& n) {
              .flags = n.flags,
              .config_epoch = n.config_epoch,
              .link_up = &n == self_ || links_->is_open(n),
-             .offset = &n == self_ ? data_.replication.offset : n.offset,
+             .offset = &n == self_ ? copy_->replication().offset : n.offset,
              .shard_id = n.shard_id,
              .version = n.version,
-             .generation = &n == self_ ? copies_.own_generation_info() : n.generation,
+             .generation = &n == self_ ? copy_->generation_info() : n.generation,
              .slot_count = n.slot_count};
   if (n.primary != nullptr) {
     v.primary = n.primary->view_index;
@@ -130,11 +129,9 @@ void Snapshots::publish_view() {
   v.electorate.is_voter = voters_->is_voter(*self_);
   v.placement = self_->placement;
   v.shard_waits = service_.shard_waits;
-  v.held = own_.held;
-  v.root = self_->shard_primary().root.name;
-  v.released_root = own_.released_root;
+  copy_->describe(v);
   v.leftovers = own_.leftovers;
-  v.loss = own_.loss;
+
   if (!own_.arrival.from.is_null()) {
     for (const Node* peer : nodes_->shard_peers(*self_)) v.shard_peers.push_back(peer->id);
   }

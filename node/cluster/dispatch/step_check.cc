@@ -4,7 +4,7 @@
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/invariant.h"
-#include "node/cluster/state/local_data.h"
+#include "node/cluster/recovery/recovery.h"
 #include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
@@ -19,8 +19,7 @@ void StepCheck::check(const Commitments& before) const {
   const bool commits = acceptor_->last_vote() > before.last_vote || self_->config_epoch > before.config_epoch ||
                        (self_->is_primary() && !before.is_primary);
   require(!commits || saves, "a vote, an epoch and a promotion are saved in their own step");
-  require(!step_->view->cluster_ok || (data_.loaded && !data_.awaiting.active && !data_.restart.waits),
-          "a node without its data serves nothing");
+  recovery_->check();
   incarnations_->check();
   const MemberRule& rule = step_->view->member_rule;
   require(!rule.active || rule.closed || members_.opened || !self_->owns_slots(),

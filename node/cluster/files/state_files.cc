@@ -6,8 +6,8 @@
 #include <set>
 
 #include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/dispatch/snapshot.h"
-#include "node/cluster/roles/roots.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/voters/voters.h"
 
@@ -124,7 +124,7 @@ void StateFiles::write_state_file() {
   state.shard_id = self_->shard_id;
   state.shard_members = shard_members();
   state.shards = saved_shards_ = shards_to_remember();
-  state.roots = roots_.roots_to_store();
+  copy_->store(state);
   voters_->store(state);
   acceptor_->store(state);
   step_->fx.persist.add({.kind = PersistFile::Kind::kOwn, .text = print_own_file(state)});

@@ -1,11 +1,12 @@
 // Decides whom this node watches, and notices by the digests that it has missed news.
 #include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/state/local_data.h"
+#include "node/cluster/recovery/recovery.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voter_choice.h"
@@ -80,7 +81,7 @@ Instant Gossip::ping_due_after(const Node& peer, Instant answered_at) const {
 
 uint64_t Gossip::hash_of_own_facts() const {
   const Node& self = *self_;
-  Digest digest = digest_of_state(self, data_.replication.offset);
+  Digest digest = digest_of_state(self, copy_->replication().offset);
   digest.add(self.flags & bus::kFlagNoFailover).add(self.shard_id.view()).add(self.hostname).add(self.zone);
   return digest.add(self.client.ipv4).add(self.client.ipv6).add(self.client.port).add(self.client.tls_port).value();
 }
@@ -93,7 +94,7 @@ void Gossip::update_digests() {
     if (n->in_handshake()) continue;
     digests_.members += static_cast<uint32_t>(Digest(*n).value());
     digests_.state +=
-        static_cast<uint32_t>(digest_of_state(*n, n == self_ ? data_.replication.offset : n->offset).value());
+        static_cast<uint32_t>(digest_of_state(*n, n == self_ ? copy_->replication().offset : n->offset).value());
     has_older |= n->version.lacks_healing();
   }
   const bool was_flat = std::exchange(is_flat_, !has_older && nodes_->size() > config_.most_meshed_nodes);
@@ -113,7 +114,8 @@ bool Gossip::has_unusual_work() const {
   // After each move, a slot is unclaimed for a moment. Only a longer time counts.
   const bool misses_owner = std::ranges::any_of(
       slots_.unclaimed(), [&](const auto& slot) { return now() - slot.second.since > failures_->timeout(); });
-  return moves_slots || doubts_voters || !data_.loaded || data_.awaiting.active || misses_owner || !m.spare.empty();
+  return moves_slots || doubts_voters || !copy_->is_loaded() || recovery_->is_awaiting_takeover() || misses_owner ||
+         !m.spare.empty();
 }
 
 // Pings all nodes that are not watched, since this node does not know whose news it has missed.

@@ -1,10 +1,9 @@
 // What a heartbeat says about this node, and when one is sent.
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/queries/copy.h"
-#include "node/cluster/state/local_data.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -27,7 +26,7 @@ bus::Extensions Gossip::extensions_for(const Node* to) const {
   if ((to->takes_extensions || to->is_guccho() || !to->hostname.empty()) && !a.hostname.empty())
     x.hostname = a.hostname;
   if (to->takes_shard_id || to->is_guccho() || to->version.is_valkey()) {
-    if (!data_.shard_made_up) x.shard_id = self_->shard_id;
+    if (!copy_->has_made_up_shard_id()) x.shard_id = self_->shard_id;
     for (const auto& [id, until] : membership_->bans()) {
       if (until <= now() || id == to->id) continue;
       x.forgotten.push_back(
@@ -39,12 +38,12 @@ bus::Extensions Gossip::extensions_for(const Node* to) const {
   if (self_->client != bus::ClientAddress())
     (to->is_guccho() ? x.client_address : x.valkey_client_address) = self_->client;
   if (!to->is_guccho()) return x;
-  if (data_.loaded) x.generation = copies_.own_generation_info();
+  if (copy_->is_loaded()) x.generation = copy_->generation_info();
   if (x.generation && !to->version.knows_claims()) x.generation->boot = 0;
   if (voters_->list().version != 0 && can_read(*to, voters_->list())) x.voters = voters_->list();
   if (self_->placement != bus::Placement()) x.placement = self_->placement;
   if (to->version.knows_healing()) x.digests = digests_;
-  if (to->version.knows_histories()) x.history = copies_.history_info_for(*to);
+  if (to->version.knows_histories()) x.history = copy_->history_info_for(*to);
   return x;
 }
 

@@ -2,13 +2,13 @@
 // primary stops its writes first. See docs/internals/health.md.
 #include "node/cluster/health/relief.h"
 
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/decisions/failovers.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/queries/copy_age.h"
 #include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/queries/siblings.h"
-#include "node/cluster/state/local_data.h"
 #include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
@@ -38,18 +38,18 @@ Micros Reliefs::turn_of_replica() const {
 }
 
 bool Reliefs::is_fit_to_relieve(ReliefCause cause) const {
-  if (data_.fitness != Fitness() || !files_->can_save() || config_.replica_no_failover ||
+  if (copy_->fitness() != Fitness() || !files_->can_save() || config_.replica_no_failover ||
       roster_checks_.is_non_member())
     return false;
   switch (cause) {
     case ReliefCause::kFilesFail:
-      return data_.replication.link_up;
+      return copy_->replication().link_up;
     case ReliefCause::kStalls:
       // On an overloaded machine or disk the two nodes would pass the role back and forth.
-      return data_.replication.link_up && files_->disk_delay() == Millis(0) &&
+      return copy_->replication().link_up && files_->disk_delay() == Millis(0) &&
              now() >= failures_->resumed_at() + kSteadyTime * config_.node_timeout;
     case ReliefCause::kPortClosed:
-      return data_.loaded && !data_.replication.diverged && !data_.replication.full_sync &&
+      return copy_->is_loaded() && !copy_->replication().diverged && !copy_->replication().full_sync &&
              copy_age_.data_too_old() == nullptr;
   }
   return false;

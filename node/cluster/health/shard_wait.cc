@@ -2,10 +2,10 @@
 #include "node/cluster/health/shard_wait.h"
 
 #include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/incarnations/incarnations.h"
-#include "node/cluster/persisted.h"
+#include "node/cluster/recovery/recovery.h"
 #include "node/cluster/state/candidacy.h"
-#include "node/cluster/state/local_data.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/voters/voters.h"
 
@@ -20,7 +20,7 @@ constexpr Millis kLeastShownWait{2000};
 std::string_view ShardWaits::wait_of_primary() {
   const MemberState& m = members_;
   if (!voters_->census().meets_every_majority) return "NoMajority";
-  if (data_.awaiting.active) return own_.outdated ? "FilesOutdated" : "AwaitingReplica";
+  if (recovery_->is_awaiting_takeover()) return copy_->is_outdated() ? "FilesOutdated" : "AwaitingReplica";
   if (m.rule.closed || !std::ranges::all_of(m.awaited, &MemberState::Awaited::keeps_up)) {
     return voters_->reaches_quorum() ? "RosterUnconfirmed" : "NoMajority";
   }

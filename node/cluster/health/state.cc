@@ -3,9 +3,10 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/incarnations/incarnations.h"
-#include "node/cluster/state/local_data.h"
+#include "node/cluster/recovery/recovery.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voters.h"
@@ -28,10 +29,10 @@ DownReason Availability::judge() {
   const bool minority = !voters_->census().meets_every_majority;
   // While nobody owned slots there was nothing to be replaced in: a cluster that is just formed serves at once.
   if (minority && voters_->census().has_voters) service_.minority_since = now();
-  if (!data_.loaded) return DownReason::kLoading;
+  if (!copy_->is_loaded()) return DownReason::kLoading;
   if (incarnations_->is_duplicate()) return DownReason::kDuplicate;
-  if (data_.awaiting.active) return DownReason::kAwaitingTakeover;
-  if (data_.restart.waits) return DownReason::kAskingReplicas;
+  if (recovery_->is_awaiting_takeover()) return DownReason::kAwaitingTakeover;
+  if (recovery_->is_asking_replicas()) return DownReason::kAskingReplicas;
   if (config_.require_full_coverage && (slots_.assigned() < kSlotCount || voters_->census().slots_fail > 0))
     return DownReason::kUncovered;
   return minority ? DownReason::kMinority : DownReason::kNone;

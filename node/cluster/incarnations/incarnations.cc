@@ -3,13 +3,12 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/invariant.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/persisted.h"
-#include "node/cluster/roles/lost_writes.h"
 #include "node/timelines/comparison.h"
 
 namespace guccho::cluster {
@@ -127,10 +126,10 @@ void Incarnations::compare_with_former_process(const Node& sender) {
 // Several peers tell of one duplicate, and the first report covers the others.
 void Incarnations::on_duplicate_wrote(const HealthNote& note) {
   const bool ran_beside_it = now() - note.delay > step_->started;
-  if (!ran_beside_it || !self_->owns_slots() || own_.loss.at >= step_->wall - note.delay) return;
+  if (!ran_beside_it || !self_->owns_slots() || copy_->last_loss().at >= step_->wall - note.delay) return;
   step_->log(LogLevel::kWarning,
              "DataLost: another process has served with this node's ID. Its writes are in its own directory.");
-  lost_writes_.record_loss(DataLoss::Kind::kPromotedOutOfSync);
+  copy_->record_loss(DataLoss::Kind::kPromotedOutOfSync);
   step_->changed(Urgency::kNow);
 }
 

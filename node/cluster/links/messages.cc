@@ -1,9 +1,9 @@
 // Makes the header of each message, and sends the messages.
 #include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/state/candidacy.h"
-#include "node/cluster/state/local_data.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voter_list.h"
@@ -14,8 +14,8 @@ namespace guccho::cluster {
 bus::OwnHeader Links::make_own_header(const Node* to) const {
   bus::OwnHeader own{.release = self_->version.release,
                      .in_handshake = to != nullptr && to->in_handshake(),
-                     .has_data = slots_.assigned() != 0 || !data_.non_empty.empty(),
-                     .has_databases = data_.other_databases,
+                     .has_data = slots_.assigned() != 0 || !copy_->non_empty().empty(),
+                     .has_databases = copy_->has_other_databases(),
                      .stands = election_.stands(),
                      .incarnation = step_->incarnation,
                      .knows_all_owners = slots_.assigned() == kSlotCount,
@@ -38,7 +38,7 @@ bus::Header Links::make_header(bus::MessageType type, const Node* to) const {
                 .sender = self_->id,
                 .current_epoch = acceptor_->current_epoch(),
                 .config_epoch = primary.config_epoch,
-                .offset = data_.replication.offset,
+                .offset = copy_->replication().offset,
                 .slots = slots_.claimed_by(primary),
                 .ip = config_.announce.ip,
                 .port = self_->address.port,

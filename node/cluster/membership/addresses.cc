@@ -1,12 +1,12 @@
 // Stores what each node says about itself, and learns nodes and addresses from gossip.
 #include <fmt/core.h>
 
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/state/local_data.h"
 
 namespace guccho::cluster {
 namespace {
@@ -80,12 +80,7 @@ void Membership::on_names(const Node& sender, const bus::Extensions& x) {
       step_->changed(Urgency::kTick);
       if (!primary_or_self(node).owns_slots()) files_->save_later();
     }
-    const bool back = data_.shard_made_up && sender.primary == self_;
-    if (back) data_.shard_made_up = false;
-    if ((&sender == self_->primary || back) && self_->shard_id != sender.shard_id) {
-      nodes_->set_shard_id(*self_, sender.shard_id);
-      files_->save_state_file();
-    }
+    copy_->on_shard_id(sender);
   }
   const auto client = (x.client_address ? x.client_address : x.valkey_client_address).value_or(bus::ClientAddress());
   if (const std::string zone = x.zone.value_or(""); client != node.client || zone != node.zone) {

@@ -5,9 +5,9 @@
 #include <fmt/core.h>
 
 #include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/state/local_data.h"
 #include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
@@ -18,13 +18,20 @@ bool Membership::is_lone() const {
          acceptor_->current_epoch().value == 0;
 }
 
+// A slot owner that stops may still meet the replica that saves its data.
+bool Membership::refuses_meets() const {
+  return copy_->fitness().stopping && !self_->owns_slots();
+}
+
 bool Membership::has_keys_alone() const {
   const bool none_or_all = slots_.assigned() == 0 || slots_.assigned() == kSlotCount;
-  return config_.may_be_lone && none_or_all && (!data_.loaded || !data_.non_empty.empty()) && !nodes_->has_peers();
+  return config_.may_be_lone && none_or_all && (!copy_->is_loaded() || !copy_->non_empty().empty()) &&
+         !nodes_->has_peers();
 }
 
 bool Membership::uses_databases() const {
-  return data_.other_databases || std::ranges::any_of(*nodes_, [](const Node* n) { return n->own.has_databases; });
+  return copy_->has_other_databases() ||
+         std::ranges::any_of(*nodes_, [](const Node* n) { return n->own.has_databases; });
 }
 
 bool Membership::may_refuse() const {
@@ -38,7 +45,8 @@ Status Membership::check_joiner(const bus::Header& h, bool after_its_meet) const
   // The answer to the MEET has told the sender of this node's slots, so it is no surprise that it knows an owner.
   const bool knows_this_node = after_its_meet && slots_.assigned() != 0;
   const bool has_data = has_other_shard || (knows_owners && !knows_this_node);
-  if (has_keys_alone() && !data_.loaded) return fail("StillLoading: this node does not know yet whether it holds keys");
+  if (has_keys_alone() && !copy_->is_loaded())
+    return fail("StillLoading: this node does not know yet whether it holds keys");
   if (has_keys_alone() && has_data) {
     return fail(
         "BothHoldData: this node holds keys, and the other one holds keys or knows owners of slots. Empty one of them");
@@ -65,7 +73,7 @@ bool Membership::admits(const bus::Header& h, bool after_its_meet) {
 }
 
 void Membership::take_slots_for_keys() {
-  if (!has_keys_alone() || !data_.loaded || slots_.assigned() != 0) return;
+  if (!has_keys_alone() || !copy_->is_loaded() || slots_.assigned() != 0) return;
   for (Slot slot; slot.value < kSlotCount; ++slot.value) slots_.assign(slot, *self_);
   files_->must_save();
   step_->notice("This node holds keys, and takes all slots before it meets another one.");

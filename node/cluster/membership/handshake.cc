@@ -9,7 +9,6 @@
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/ip_address.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/queries/fitness.h"
 
 namespace guccho::cluster {
 
@@ -63,7 +62,7 @@ bool Membership::admits_heartbeat(const MessageReceived& e) {
   const bus::Header& h = e.message->header;
   const bool is_meet = h.type == bus::MessageType::kMeet;
   // A refused MEET gets no answer, so the sender's handshake times out.
-  if (is_meet && (fitness_.refuses_meets() || !admits(h, false) || is_from_rival_cluster(*e.message))) return false;
+  if (is_meet && (refuses_meets() || !admits(h, false) || is_from_rival_cluster(*e.message))) return false;
   if (h.type != bus::MessageType::kPong) learn_own_address(e);
   if (is_meet && !nodes_->contains(h.sender) && h.bus_port != 0 &&
       !has_handshake_with(address_of_sender(e), h.sender)) {

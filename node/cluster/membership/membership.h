@@ -52,6 +52,7 @@ class Membership : Context {
   Instant next_visit(const Node& node) const;
 
   // --- who may join (admission.cc) ---
+  bool refuses_meets() const;
   void on_strangers_ping(const bus::Header& h);
   void review();
 

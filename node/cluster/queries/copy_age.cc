@@ -4,10 +4,8 @@
 // election has heard it. The candidate says for how long the primary must have been silent, and each voter checks that.
 #include "node/cluster/queries/copy_age.h"
 
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
-#include "node/cluster/persisted.h"
-#include "node/cluster/queries/copy.h"
-#include "node/cluster/state/local_data.h"
 #include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
@@ -20,23 +18,23 @@ constexpr Millis kReplicationPing{10000};
 
 // It has not synced with its successor, so it lacks each write that the successor took.
 bool CopyAge::is_former_primary() const {
-  return !data_.replication.link_up && own_.held.source == self_->id && service_.served_until;
+  return !copy_->replication().link_up && copy_->held().source == self_->id && service_.served_until;
 }
 
 Micros CopyAge::allowed_age() const {
   // A replica that has never synced with its primary also lacks each write that this primary took.
   const bool is_unsynced =
-      !data_.replication.link_up && self_->primary != nullptr && own_.held.source != self_->primary->id;
+      !copy_->replication().link_up && self_->primary != nullptr && copy_->held().source != self_->primary->id;
   if (is_former_primary() || is_unsynced) return std::max(2 * config_.node_timeout, Millis(2000));
   return kReplicationPing + config_.node_timeout * config_.replica_validity_factor + config_.node_timeout;
 }
 
 // Returns nullopt if this process has never had the shard's newest data.
 std::optional<Instant> CopyAge::last_in_sync() const {
-  if (data_.replication.link_up) return data_.replication.last_interaction;
+  if (copy_->replication().link_up) return copy_->replication().last_interaction;
   if (is_former_primary()) return service_.served_until;
   // The link to a new primary may never have been up. The copy is then as old as the link to its predecessor.
-  return data_.replication.down_since ? data_.replication.down_since : data_.linked_until;
+  return copy_->replication().down_since ? copy_->replication().down_since : copy_->linked_until();
 }
 
 std::chrono::seconds CopyAge::needed_silence() const {
@@ -53,7 +51,7 @@ std::chrono::seconds CopyAge::needed_silence() const {
 // no data is too old. When the primary itself comes back without its data it asks for exactly such a copy
 // (recovery.cc).
 const char* CopyAge::data_too_old() const {
-  if (copies_.holds_nothing_of(*self_->primary)) {
+  if (copy_->holds_nothing_of(*self_->primary)) {
     return "NoData: we hold none of the primary's data: restarted or attached while it was down. It, or a replica that "
            "holds it, must come back; or an administrator accepts the loss with CLUSTER FAILOVER FORCE";
   }

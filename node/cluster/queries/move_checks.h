@@ -18,6 +18,7 @@ class MoveChecks : Context {
   // This node must keep its epoch, since that is part of a claim.
   bool is_moving() const;
   NodeId target_of_move() const;
+  bool has_moved_shard_to(const Node& target) const;
 };
 
 }  // namespace guccho::cluster

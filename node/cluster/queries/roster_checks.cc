@@ -5,7 +5,7 @@
 
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/acceptor/in_sync_sets.h"
-#include "node/cluster/state/local_data.h"
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
@@ -23,7 +23,7 @@ std::optional<std::vector<NodeId>> RosterChecks::shown_members() const {
 }
 
 bool RosterChecks::is_member() const {
-  const bus::Roster::Entry self{self_->id, data_.replication.boot};
+  const bus::Roster::Entry self{self_->id, copy_->replication().boot};
   return self_->primary != nullptr &&
          std::ranges::count(acceptor_->in_sync_sets().members_of(self_->primary->id), self) != 0;
 }
@@ -34,7 +34,7 @@ bool RosterChecks::is_non_member() const {
 
 bus::Standing RosterChecks::own_standing() const {
   if (!is_member() && !is_non_member()) return {};
-  return {.boot = data_.replication.boot, .accepts_loss = manual_.accepts_loss};
+  return {.boot = copy_->replication().boot, .accepts_loss = manual_.accepts_loss};
 }
 
 bus::Roster::Entry RosterChecks::primary_as_member() const {

@@ -6,16 +6,17 @@
 
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/claim_text.h"
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/persisted.h"
+#include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/leftovers.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/roles/whole_slots.h"
-#include "node/cluster/state/local_data.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
@@ -92,7 +93,7 @@ Answer Arrivals::handle(const request::ExpectSlots& r) {
 Answer Arrivals::handle(const request::OfferClaim& r) {
   const Arrival& arrival = own_.arrival;
   if (arrival.from.is_null()) return refuse(Refusal::Kind::kSlotNotMoving, "ERR These slots are not arriving");
-  if (service_.absence.active || data_.awaiting.active || manual_.until) {
+  if (service_.absence.active || recovery_->is_awaiting_takeover() || manual_.until) {
     return refuse(Refusal::Kind::kUndecided, "TRYAGAIN The target may be replaced by a replica");
   }
   for (const Node* peer : nodes_->shard_peers(*self_)) {
@@ -149,7 +150,8 @@ void Arrivals::on_arrival_query(const Node& sender, const bus::Claim& claim) {
 }
 
 void Arrivals::on_source_idle(const Node& sender, const bus::Claim& claim) {
-  if (moves_.arrival.offered && data_.loaded && sender.id == own_.arrival.from && claim == query_of()) drop_copy();
+  if (moves_.arrival.offered && copy_->is_loaded() && sender.id == own_.arrival.from && claim == query_of())
+    drop_copy();
 }
 
 void Arrivals::review() {
@@ -177,7 +179,7 @@ void Arrivals::review() {
   }
   // This node follows its successor once it knows where its own slots went.
   const bool will_follow = successor != nullptr && moves_.arrival.offered && source->shard_id != self_->shard_id;
-  if (elsewhere && !will_follow && data_.loaded) return drop_copy();
+  if (elsewhere && !will_follow && copy_->is_loaded()) return drop_copy();
   if (moves_.arrival.offered) ask_for_outcome();
 }
 

@@ -2,11 +2,11 @@
 // back. It ends when the slot can get new keys here.
 #include "node/cluster/roles/leftovers.h"
 
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/invariant.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/queries/copy.h"
-#include "node/cluster/state/local_data.h"
+#include "node/cluster/recovery/recovery.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/slot_owners.h"
 
@@ -34,7 +34,7 @@ void Leftovers::drop_later(const SlotSet& slots) {
 
 void Leftovers::drop_keys(const SlotSet& foreign) {
   foreign.for_each([&](Slot s) { require(slots_.owner(s) != self_, "a node deletes no keys of its own slots"); });
-  if (!data_.loaded) return drop_later(foreign);
+  if (!copy_->is_loaded()) return drop_later(foreign);
   SlotSet unproven = foreign;
   unproven -= own_.leftovers;
   SlotSet proven = foreign;
@@ -54,7 +54,7 @@ SlotSet Leftovers::foreign_among(const SlotSet& slots) const {
 }
 
 SlotSet Leftovers::unproven_among(SlotSet slots) const {
-  slots &= data_.non_empty;
+  slots &= copy_->non_empty();
   slots -= own_.leftovers;
   return slots;
 }
@@ -76,7 +76,7 @@ void Leftovers::withdraw_stale_proofs() {
 void Leftovers::review() {
   if (step_->changes.has_topology() || (self_->is_replica() && files_->will_save_state_file())) withdraw_stale_proofs();
   if (self_->is_replica()) moves_.to_drop.reset();
-  if (!moves_.to_drop || !copies_.has_settled_data()) return;
+  if (!moves_.to_drop || !recovery_->has_settled_data()) return;
   const SlotSet foreign = foreign_among(*moves_.to_drop);
   moves_.to_drop.reset();
   drop_keys(foreign);

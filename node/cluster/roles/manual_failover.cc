@@ -3,9 +3,9 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/gossip/gossip.h"
-#include "node/cluster/persisted.h"
-#include "node/cluster/state/local_data.h"
+#include "node/cluster/recovery/recovery.h"
 #include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
@@ -14,8 +14,8 @@ namespace guccho::cluster {
 // stream (or of its own, as a primary) until its sync has ended. As in Redis, more than the primary has is not it
 // either.
 bool ManualFailovers::has_all_of_primary(ReplOffset offset) const {
-  return data_.replication.link_up && self_->primary != nullptr && own_.held.source == self_->primary->id &&
-         data_.replication.offset == offset && !data_.replication.diverged;
+  return copy_->replication().link_up && self_->primary != nullptr && copy_->held().source == self_->primary->id &&
+         copy_->replication().offset == offset && !copy_->replication().diverged;
 }
 
 void ManualFailovers::begin() {
@@ -26,7 +26,9 @@ void ManualFailovers::begin() {
 
 // As the primary. Writes are held back for twice the time, so that a winner's announcement finds none accepted.
 void ManualFailovers::on_manual_start(const Node& sender) {
-  if (!self_->is_primary() || sender.primary != self_ || data_.awaiting.active || data_.restart.waits) return;
+  if (!self_->is_primary() || sender.primary != self_ || recovery_->is_awaiting_takeover() ||
+      recovery_->is_asking_replicas())
+    return;
   begin();
   manual_.replica = sender.id;
   step_->emit(PauseWrites{.until = now() + config_.manual_failover_timeout * 2});

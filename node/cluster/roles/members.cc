@@ -6,14 +6,15 @@
 #include "node/cluster/roles/members.h"
 
 #include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/health_note.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
+#include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/roster.h"
-#include "node/cluster/state/local_data.h"
 #include "node/cluster/voters/tally.h"
 #include "node/cluster/voters/voters.h"
 
@@ -30,17 +31,17 @@ constexpr Millis kLookAtJoiner{2};
 }  // namespace
 
 const ReplicaProgress* InSyncReplicas::progress_of(const bus::Roster::Entry& member) const {
-  const auto found = std::ranges::find_if(data_.replication.replicas, [&](const ReplicaProgress& p) {
+  const auto found = std::ranges::find_if(copy_->replication().replicas, [&](const ReplicaProgress& p) {
     return p.node == member.node && p.boot == member.boot;
   });
-  return found != data_.replication.replicas.end() ? &*found : nullptr;
+  return found != copy_->replication().replicas.end() ? &*found : nullptr;
 }
 
 void InSyncReplicas::follow_progress(Awaited& a, bool stood_still) {
   const ReplicaProgress* progress = progress_of(a.member);
-  if (!a.needs && data_.replication.rule_version >= a.since_version) a.needs = data_.replication.offset;
+  if (!a.needs && copy_->replication().rule_version >= a.since_version) a.needs = copy_->replication().offset;
   if (progress != nullptr) {
-    if (progress->received > a.received || progress->received >= data_.replication.offset) a.progress_at = now();
+    if (progress->received > a.received || progress->received >= copy_->replication().offset) a.progress_at = now();
     a.received = std::max(a.received, progress->received);
   }
   if (stood_still && a.keeps_up) a.progress_at = now();
@@ -56,9 +57,9 @@ void InSyncReplicas::admit_replicas() {
   MemberState& m = members_;
   if (now() - m.marked_at >= kMarkPeriod) {
     m.marked_at = now();
-    m.older_mark = std::exchange(m.newer_mark, data_.replication.offset);
+    m.older_mark = std::exchange(m.newer_mark, copy_->replication().offset);
   }
-  for (const ReplicaProgress& p : data_.replication.replicas) {
+  for (const ReplicaProgress& p : copy_->replication().replicas) {
     if (is_awaited(p.node) || nodes_->find(p.node) == nullptr || p.received < m.older_mark) continue;
     m.awaited.push_back({.member = {p.node, p.boot}, .since_version = m.rule.version + 1, .progress_at = now()});
   }
@@ -201,7 +202,8 @@ void InSyncReplicas::set_rule(bool active) {
 
 void InSyncReplicas::review() {
   MemberState& m = members_;
-  const bool serves = self_->is_primary() && data_.loaded && !data_.awaiting.active && !data_.restart.waits;
+  const bool serves = self_->is_primary() && copy_->is_loaded() && !recovery_->is_awaiting_takeover() &&
+                      !recovery_->is_asking_replicas();
   const bool active = serves && config_.acknowledge_replica && !membership_->is_lone();
   if (!active && !m.rule.active && acceptor_->in_sync_sets().all().empty()) return;
   if (active != m.rule.active) {
@@ -210,7 +212,7 @@ void InSyncReplicas::review() {
   }
   if (active) {
     lead();
-  } else if (self_->is_primary() && data_.loaded) {
+  } else if (self_->is_primary() && copy_->is_loaded()) {
     if (serves && files_->can_save() && acceptor_->in_sync_sets().binding(self_->id) != nullptr)
       rosters_.propose_roster(false, {});
     rosters_.pursue_roster();

@@ -4,14 +4,14 @@
 #include <fmt/core.h>
 
 #include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/persisted.h"
+#include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/leftovers.h"
-#include "node/cluster/roles/outdated_copy.h"
-#include "node/cluster/roles/restart_check.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/state/move_state.h"
@@ -111,7 +111,7 @@ void Ownership::rebind(const Node& claimant, ConfigEpoch epoch, const SlotSet& c
   });
   if (!lost_slots.empty()) roles_.note_lost_slots();
   for (const NodeId& old : replaced) move_news_.replace_in_moves(old, claimant.id);
-  if (takes_from_others && &claimant == self_->primary) outdated_copy_.note_gained_slots(epoch);
+  if (takes_from_others && &claimant == self_->primary) copy_->note_gained_slots(epoch);
   if (new_primary == nullptr) {
     // Our primary became a replica of another: follow that one.
     const Node* primary = self_->primary;
@@ -136,7 +136,7 @@ void Ownership::rebind(const Node& claimant, ConfigEpoch epoch, const SlotSet& c
   if (follows_next) {
     step_->log(LogLevel::kWarning,
                fmt::format("This shard's last slot is gone: becoming a replica of {}", next->id.view()));
-    if (takes_from_others && next == &claimant && moved.empty()) outdated_copy_.note_gained_slots(epoch);
+    if (takes_from_others && next == &claimant && moved.empty()) copy_->note_gained_slots(epoch);
     roles_.follow(*next, "it took over our slots with a newer epoch");
   } else if (!lost_slots.empty() && claimant.shard_id == self_->shard_id) {
     // A successor has probably given the other slots away. This node may have to replace it before the next sync.
@@ -186,7 +186,7 @@ void Ownership::on_role_claim(const Node& sender, const bus::Header& h) {
   if (sender.is_primary()) {
     slots_.unassign_all(sender);
     nodes_->make_replica(sender);
-    sender.root = {};
+    copy_->forget_root(sender);
     for (const Node* r : std::vector<const Node*>(sender.replicas)) {
       // Its replicas follow when they hear of it; until then we do not know whom they follow. Ours is kept: the rule
       // about a primary that became a replica needs it.
@@ -243,9 +243,9 @@ void Ownership::on_update(const bus::UpdateBody& body) {
   const Node* n = nodes_->find(body.node);
   if (n == nullptr || n->config_epoch >= body.config_epoch) return;
   if (n == self_) {
-    if (n->is_replica()) return restart_checks_.resume_forgotten_role(body);
+    if (n->is_replica()) return recovery_->resume_forgotten_role(body);
     // The source of a move may follow its target before the voters have told the target.
-    return own_.arrival.from.is_null() ? restart_checks_.resume_forgotten_slots(body) : arrivals_.on_own_slots(body);
+    return own_.arrival.from.is_null() ? recovery_->resume_forgotten_slots(body) : arrivals_.on_own_slots(body);
   }
   if (n->is_replica()) nodes_->make_primary(*n);
   nodes_->set_config_epoch(*n, body.config_epoch);
@@ -298,6 +298,29 @@ void Ownership::release_unclaimed() {
 
 void Ownership::send_update(const Node& to, const Node& owner) {
   links_->send(to, bus::MessageType::kUpdate, bus::UpdateBody{owner.config_epoch, owner.id, slots_.claimed_by(owner)});
+}
+
+bool Ownership::has_newer_owner(Slot slot, ConfigEpoch epoch) const {
+  const Node* owner = slots_.owner(slot);
+  return owner != nullptr && owner->config_epoch >= epoch && !slots_.is_unclaimed(slot);
+}
+
+bool Ownership::has_newer_owner(const SlotSet& slots, ConfigEpoch epoch) const {
+  bool found = false;
+  slots.for_each([&](Slot s) { found |= has_newer_owner(s, epoch); });
+  return found;
+}
+
+void Ownership::resume(const bus::UpdateBody& told) {
+  told.slots->for_each([&](Slot s) {
+    if (!has_newer_owner(s, told.config_epoch)) slots_.assign(s, *self_);
+  });
+  SlotSet::where([&](Slot s) { return slots_.owner(s) == self_ && !told.slots->contains(s); }).for_each([&](Slot s) {
+    slots_.unassign(s);
+  });
+  nodes_->set_config_epoch(*self_, told.config_epoch);
+  acceptor_->observe_epoch(CurrentEpoch(told.config_epoch.value));
+  files_->must_save();
 }
 
 void Ownership::learn_owners(const bus::Ledger& ledger) {

@@ -14,6 +14,9 @@ class Ownership : Context {
   void on_update(const bus::UpdateBody& body);
   void on_event(const DatasetLoaded& e);
   void send_update(const Node& to, const Node& owner);
+  bool has_newer_owner(const SlotSet& slots, ConfigEpoch epoch) const;
+  bool has_newer_owner(Slot slot, ConfigEpoch epoch) const;
+  void resume(const bus::UpdateBody& told);
   void review_spare_keys();
   void release_unclaimed();
   // Takes the ledger's rosters in too.

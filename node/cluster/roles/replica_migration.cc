@@ -3,9 +3,9 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/roles/role_changes.h"
-#include "node/cluster/roles/roots.h"
 #include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
@@ -59,7 +59,7 @@ void ReplicaMigration::migrate_to_orphan() {
   }
   if (mover != self_) return;
   step_->notice(fmt::format("Following the primary {}, which has no working replica", target->id.view()));
-  roots_.release_redundant_copy();
+  copy_->release_redundant_copy();
   roles_.follow(*target, "it has no working replica");
 }
 

@@ -11,16 +11,11 @@ class RoleChanges : Context {
  public:
   using Context::Context;
 
-  void on_event(const DataDropped&);
   void take_over(const std::string& reason);
   // Raises our config epoch without asking. False when it was the greatest already.
   bool bump_epoch_without_consensus();
   void note_lost_slots();
   void follow(const Node& primary, const std::string& reason);
-
- private:
-  // Before this node follows `primary`.
-  void forget_empty_copy(const Node& primary);
 };
 
 }  // namespace guccho::cluster

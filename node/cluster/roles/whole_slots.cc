@@ -9,8 +9,8 @@
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/queries/copy.h"
 #include "node/cluster/queries/move_checks.h"
+#include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/leftovers.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/roles/shard_moves.h"
@@ -92,7 +92,7 @@ Answer WholeSlotMoves::handle(const request::LeaveSlots& r) {
     return refuse(Kind::kSlotMoving, fmt::format("ERR Slot {} is on its way to {}, key by key", s->value,
                                                  moves_.migrating[s->value].view()));
   }
-  if (!copies_.has_settled_data()) return refuse(Kind::kUndecided, kCopyInDoubt);
+  if (!recovery_->has_settled_data()) return refuse(Kind::kUndecided, kCopyInDoubt);
   if (acceptor_->claim_about(self_->id) != nullptr || !own_.arrival.from.is_null()) {
     return refuse(Kind::kUndecided, "TRYAGAIN An earlier move of slots is not decided yet");
   }
@@ -112,7 +112,7 @@ Answer WholeSlotMoves::handle(const request::LeaveSlots& r) {
 OrRefusal<const Node*> WholeSlotMoves::check_import(const SlotSet& slots, const NodeId& from) {
   const auto source = other_primary(from);
   if (!source) return source;
-  if (!copies_.has_settled_data()) return refuse(Kind::kUndecided, kCopyInDoubt);
+  if (!recovery_->has_settled_data()) return refuse(Kind::kUndecided, kCopyInDoubt);
   if (moves_.arrival.offered || acceptor_->claim_about(self_->id) != nullptr) {
     return refuse(Kind::kUndecided, "TRYAGAIN An earlier move of slots is not decided yet");
   }

@@ -18,9 +18,6 @@ CoreState::CoreState(Config settings, const PersistedData& stored, Rng rng)
     for (const auto& m : p.migrating) restore_move(m, moves.migrating);
     for (const auto& m : p.importing) restore_move(m, moves.importing);
   }
-  for (const auto& [id, root] : own.roots) {
-    if (const Node* n = nodes.find(id)) n->root = root;
-  }
   moves.arrival.offered = !own.arrival.from.is_null();
 }
 

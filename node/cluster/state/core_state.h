@@ -6,7 +6,6 @@
 #include "node/cluster/common/node_table.h"
 #include "node/cluster/config.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/state/local_data.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
@@ -24,7 +23,6 @@ struct CoreState {
   const Node* self = &nodes.self();
   SlotOwners slots{step.now, step.changes, nodes};
   OwnRecords own;
-  LocalData data;
   MoveState moves;
   ManualFailover manual;
   MemberState members;

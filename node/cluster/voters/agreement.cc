@@ -2,11 +2,11 @@
 #include <tuple>
 
 #include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/invariant.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/state/local_data.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -29,7 +29,7 @@ void Voters::end_overdue_proposal() {
 }
 
 void Voters::tick() {
-  if (!data_.loaded || !files_->can_save()) return;
+  if (!copy_->is_loaded() || !files_->can_save()) return;
   if (is_unsure()) become_sure_if_harmless();
   if (is_unsure()) return;
   if (list().version == 0) return found_first_list();

@@ -1,0 +1,104 @@
+// Compares copies, and describes this one to the peers. An empty or partial copy must never pass for a whole one.
+//
+// The timeline histories decide. Data generations, shard IDs and offsets decide only where a root is unknown.
+#include "node/timelines/comparison.h"
+
+#include "node/cluster/copy/local_copy.h"
+#include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/queries/move_checks.h"
+#include "node/cluster/recovery/recovery.h"
+
+namespace guccho::cluster {
+namespace {
+
+// A node of another shard needs the history only to tell a candidate how far its primary got.
+constexpr size_t kTimelinesForOtherShards = 2;
+
+}  // namespace
+
+Origin LocalCopy::origin_of(const TimelineHistory& copy, const Node& primary) const {
+  if (copy.root == TimelineName() || root_of(primary).name == TimelineName()) return Origin::kUnknown;
+  return copy.root == root_of(primary).name ? Origin::kShard : Origin::kForeign;
+}
+
+bool LocalCopy::holds_nothing_of(const Node& primary) const {
+  const Origin origin = origin_of(history_, primary);
+  if (origin == Origin::kForeign) return true;
+  if (origin == Origin::kShard && !non_empty_.empty()) return false;
+  if (held_.source.is_null()) return true;
+  if (held_.source == primary.id) return false;
+  if (held_.source == self_->id) return non_empty_.empty();
+  // The data came from a third node. It counts unless that node is known to be of another shard.
+  const Node* source = nodes_->find(held_.source);
+  if (source == nullptr || source->primary == &primary) return false;
+  return !source->shard_id.is_null() && !primary.shard_id.is_null() && source->shard_id != primary.shard_id;
+}
+
+// A former primary without keys has nothing to offer until it has synced. Neither has a node with another root.
+HeldData LocalCopy::offered_copy() const {
+  const bool is_empty = self_->is_replica() && held_.source == self_->id && non_empty_.empty();
+  const Origin origin = self_->primary != nullptr ? origin_of(history_, *self_->primary) : Origin::kUnknown;
+  if (is_empty || origin == Origin::kForeign) return {};
+  const bool is_unnamed = origin == Origin::kShard && !non_empty_.empty() && held_.source.is_null();
+  return is_unnamed ? HeldData{.source = self_->primary->id} : held_;
+}
+
+std::partial_ordering LocalCopy::rank_copies(const Node& first, const Node& second) const {
+  const auto history_of = [&](const Node& n) -> const TimelineHistory& { return &n == self_ ? history_ : n.told.copy; };
+  const auto offset_of = [&](const Node& n) { return &n == self_ ? replication_.offset : n.offset; };
+  const std::partial_ordering order = timelines::rank(history_of(first), history_of(second));
+  return order != std::partial_ordering::unordered ? order : offset_of(first) <=> offset_of(second);
+}
+
+bool LocalCopy::is_ahead(const Node& replica, const NodeId& primary, const Node& other) const {
+  return replica.generation_heard && replica.generation.held_source == primary && rank_copies(replica, other) > 0;
+}
+
+// A primary that has returned stays flagged as failed for two node timeouts. Meanwhile it feeds this replica, or asks
+// it to take over.
+bool LocalCopy::primary_is_back_with_more() const {
+  const Node& primary = *self_->primary;
+  const bool answers = links_->is_open(primary) && failures_->has_answered(primary) &&
+                       now() - failures_->heard_at(primary) < config_.node_timeout;
+  if (!answers || replication_.link_up) return false;
+  return is_partial_ || (!primary.generation.awaiting_takeover && rank_copies(primary, *self_) > 0);
+}
+
+bus::GenerationInfo LocalCopy::generation_info() const {
+  const HeldData offered = offered_copy();
+  // The runtime may report that the link is up before it reports SyncedFrom.
+  const bool is_receiving = !is_loaded_ || replication_.full_sync || (replication_.link_up && held_.source.is_null());
+  bus::GenerationInfo info{.generation = generation_,
+                           .base = base_,
+                           .loss_accepted = is_loss_accepted_,
+                           .held_source = offered.source,
+                           .held_generation = offered.generation,
+                           .held_partial = is_partial_ || !is_loaded_,
+                           .receiving = self_->is_replica() && is_receiving,
+                           .boot = replication_.boot,
+                           .keeps_roster = config_.acknowledge_replica && self_->is_primary(),
+                           .files_fail = fitness_.files_fail};
+  recovery_->describe(info);
+  return info;
+}
+
+bus::HistoryInfo LocalCopy::history_info_for(const Node& receiver) const {
+  const Node& primary = primary_or_self(receiver);
+  return {.copy = are_of_one_shard(*self_, receiver) ? history_ : history_.last_timelines(kTimelinesForOtherShards),
+          .is_loading = !is_loaded_,
+          .has_complete_files = recovery_->has_outdated_complete_files(),
+          .root = recovery_->has_settled_data() ? root_of(*self_) : bus::ShardRoot(),
+          .move_target = short_name(move_checks_.target_of_move()),
+          .receivers_primary = short_name(primary.id),
+          .receivers_root = root_of(primary)};
+}
+
+std::optional<bus::Witness> LocalCopy::witness_for(const Node& candidate) const {
+  const Node* primary = candidate.primary;
+  if (!candidate.version.knows_histories() || primary == nullptr || primary == self_) return std::nullopt;
+  if (!primary->told.copy.is_known() || primary->told.is_loading) return std::nullopt;
+  return bus::Witness{primary->told.copy, std::chrono::duration_cast<Millis>(now() - primary->told_at)};
+}
+
+}  // namespace guccho::cluster

@@ -1,0 +1,203 @@
+// Keeps the record of whose data this node holds, through restarts and changes of its role.
+#include "node/cluster/copy/local_copy.h"
+#include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/queries/move_checks.h"
+#include "node/cluster/state/move_state.h"
+#include "node/cluster/state/service_state.h"
+
+namespace guccho::cluster {
+
+void LocalCopy::restore(const PersistedData& stored) {
+  generation_ = stored.own.generation;
+  base_ = stored.own.base;
+  is_loss_accepted_ = stored.own.loss_accepted;
+  held_ = stored.own.held;
+  outdated_until_ = stored.own.outdated;
+  released_root_ = stored.own.released_root;
+  loss_ = stored.own.loss;
+  for (const auto& [id, root] : stored.own.roots) {
+    if (const Node* n = nodes_->find(id)) roots_[*n] = root;
+  }
+}
+
+void LocalCopy::store(OwnState& state) const {
+  state.generation = generation_;
+  state.base = base_;
+  state.loss_accepted = is_loss_accepted_;
+  state.held = held_;
+  state.outdated = outdated_until_;
+  state.released_root = released_root_;
+  state.loss = loss_;
+  state.roots.clear();
+  for (const Node* n : *nodes_) {
+    if (root_of(*n).name != TimelineName() && must_store_root(*n)) state.roots.emplace_back(n->id, root_of(*n));
+  }
+}
+
+void LocalCopy::describe(View& view) const {
+  view.held = held_;
+  view.root = root_of(self_->shard_primary()).name;
+  view.released_root = released_root_;
+  view.loss = loss_;
+}
+
+void LocalCopy::start() {
+  if (!self_->shard_id.is_null()) return;
+  const NodeId& of_primary = primary_or_self(*self_).shard_id;
+  nodes_->set_shard_id(*self_, of_primary.is_null() ? step_->rng.node_id() : of_primary);
+  has_made_up_shard_id_ = is_slot_owner(*self_);
+  files_->must_save_state_file();
+}
+
+// A replica takes its primary's shard ID. A primary that has lost the ID takes it back from a replica, so that it still
+// recognizes the data of its shard's earlier primaries.
+void LocalCopy::on_shard_id(const Node& sender) {
+  const bool is_returned = sender.primary == self_ && std::exchange(has_made_up_shard_id_, false);
+  if ((&sender != self_->primary && !is_returned) || self_->shard_id == sender.shard_id) return;
+  nodes_->set_shard_id(*self_, sender.shard_id);
+  files_->save_state_file();
+}
+
+void LocalCopy::on_generation(const Node& sender) {
+  if (&sender != self_->primary || sender.generation.awaiting_takeover) return;
+  note_primary_offset();
+  // The sync ended before this replica had heard the primary's generation.
+  if (held_.source == sender.id && held_.generation.value == 0) hold({sender.id, sender.generation.generation});
+}
+
+void LocalCopy::hold(const HeldData& data) {
+  held_ = data;
+  files_->save_state_file();
+}
+
+// Generations also grow with the wall clock, so a node that has lost its state file repeats no number.
+DataGeneration LocalCopy::next_generation() const {
+  const auto seconds = static_cast<uint64_t>(std::max<int64_t>(step_->wall.time_since_epoch().count() / 1000, 1));
+  return DataGeneration(std::max(generation_.value + 1, seconds));
+}
+
+// An accepted loss stays accepted over a clean restart, since a replica may not have synced yet.
+void LocalCopy::begin_generation(bool has_lost_data) {
+  generation_ = next_generation();
+  is_partial_ = false;
+  is_loss_accepted_ &= !has_lost_data;
+  files_->must_save_state_file();
+  has_lost_data ? disown() : hold_own_data();
+}
+
+// This primary's data does not continue what it held before.
+void LocalCopy::disown() {
+  base_ = generation_;
+  hold({});
+  files_->must_save_state_file();
+}
+
+void LocalCopy::serve_after_loss(DataLoss::Kind kind, bool is_accepted) {
+  if (self_->owns_slots()) record_loss(kind);
+  end_outdated();
+  has_made_up_shard_id_ = false;
+  is_loss_accepted_ |= is_accepted;
+  hold_own_data();
+  files_->must_save_state_file();
+}
+
+// Files that were too old to be served may become the shard's last copy, if the new primary loses its data too.
+void LocalCopy::offer_old_files(const Node& new_primary) {
+  if (non_empty_.empty() || leaves_emptied_shard(new_primary)) return;
+  hold({.source = self_->id});
+  is_partial_ = true;
+}
+
+void LocalCopy::note_outdated(ConfigEpoch epoch) {
+  outdated_until_ = std::max(epoch, outdated_until_.value_or(epoch));
+  files_->save_state_file();
+}
+
+// A move ends only after each replica of its target has stored the keys. So if a restarted replica hears of a move for
+// the first time, its volume has probably returned from a snapshot.
+void LocalCopy::note_gained_slots(ConfigEpoch epoch) {
+  const bool has_run_with_shard = linked_until_ || service_.served_until;
+  if (!has_run_with_shard && !held_.source.is_null()) note_outdated(epoch);
+}
+
+void LocalCopy::end_outdated() {
+  if (std::exchange(outdated_until_, std::nullopt)) files_->save_state_file();
+}
+
+// Redis logs no epochs, so a replica has also caught up when it has reached the offset that its primary last told.
+void LocalCopy::review_outdated() {
+  const Node* primary = self_->primary;
+  if (!is_outdated() || primary == nullptr || !is_loaded_) return;
+  const bool has_caught_up =
+      replication_.link_up && failures_->has_answered(*primary) && replication_.offset >= primary->offset;
+  if (has_caught_up || history_.epoch >= *outdated_until_) end_outdated();
+}
+
+// From now on this copy is the shard's data, whatever it lacks.
+void LocalCopy::on_promotion() {
+  if (self_->primary != nullptr && self_->primary->owns_slots()) record_loss_by_promotion();
+  inherit_root();
+  released_root_ = TimelineName();
+  end_outdated();
+  generation_ = next_generation();
+  base_ = DataGeneration();
+  is_loss_accepted_ = is_partial_ = false;
+  hold_own_data();
+}
+
+// Returns true if this shard's slots have moved away, and `primary` belongs to another shard.
+bool LocalCopy::leaves_emptied_shard(const Node& primary) const {
+  const Node& former = self_->shard_primary();
+  if (former.owns_slots() || primary.shard_id == self_->shard_id) return false;
+  // Under a primary of Redis 7.0, each replica has a shard ID of its own, so the IDs prove nothing there.
+  if (former.shard_id == self_->shard_id && !has_made_up_shard_id_ && !primary.shard_id.is_null()) return true;
+  const NodeId& ours = self_->primary_at_start;
+  return !ours.is_null() && !primary.primary_at_start.is_null() && primary.primary_at_start != ours;
+}
+
+// A node that joins another shard takes that shard's ID. Its former data must not then pass for a copy of that shard.
+void LocalCopy::forget_empty_copy(const Node& primary) {
+  if (held_.source == primary.id || (!primary.shard_id.is_null() && primary.shard_id == self_->shard_id)) return;
+  SlotSet kept = non_empty_;
+  kept -= moves_.remains;
+  if (!kept.empty() && !leaves_emptied_shard(primary)) return;
+  hold({});
+  is_partial_ = false;
+}
+
+void LocalCopy::before_following(const Node& primary) {
+  if (move_checks_.has_moved_shard_to(primary)) {
+    // A replica has no history during a full sync, and will then have its old primary's root.
+    released_root_ =
+        replication_.full_sync && !history_.is_known() ? root_of(self_->shard_primary()).name : history_.root;
+  }
+  forget_empty_copy(primary);
+  if (self_->primary == &primary) return;
+  primary_reached_ = ReplOffset();
+  forget_witnesses();
+  // The runtime's last report was about the link to the old primary.
+  if (std::exchange(replication_.link_up, false)) replication_.down_since = now();
+}
+
+void LocalCopy::on_demotion() {
+  has_made_up_shard_id_ = false;
+  forget_root(*self_);
+}
+
+void LocalCopy::on_detach() {
+  outdated_until_.reset();
+  is_partial_ = false;
+  hold_own_data();
+}
+
+// The generation goes on counting, since the node may keep its ID.
+void LocalCopy::reset() {
+  base_ = DataGeneration();
+  is_loss_accepted_ = false;
+  released_root_ = TimelineName();
+  loss_ = {};
+  on_detach();
+}
+
+}  // namespace guccho::cluster

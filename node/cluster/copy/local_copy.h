@@ -1,0 +1,159 @@
+// Knows which data this node holds, and how good that copy is. docs/internals/timelines.md has the design.
+//
+// States:    the copy is loading or loaded. A replica's copy is *partial* if it came from files and has not synced
+//            since. A copy is *outdated* if the shard is known to have writes that it lacks.
+// Messages:  each heartbeat has the copy's timeline history, its data generation, and the *root* that names the data
+//            which the shard should hold. A vote tells what the voter last heard from the failed primary.
+// Saved:     the state file has the generation, whose data is held, the roots, the outdated mark and the last loss.
+// Waits:     a copy stays outdated until it has caught up with its primary, or until this node serves it.
+#pragma once
+
+#include <compare>
+#include <optional>
+#include <vector>
+
+#include "node/cluster/common/per_node.h"
+#include "node/cluster/context.h"
+#include "node/cluster/persisted.h"
+
+namespace guccho::cluster {
+
+// Says whether a copy has the root that a shard should have.
+enum class Origin : uint8_t { kShard, kForeign, kUnknown };
+
+class LocalCopy : Context {
+ public:
+  using Context::Context;
+
+  // --- what the runtime reports (reports.cc) ---
+  bool is_loaded() const { return is_loaded_; }
+  // Returns the slots that hold keys here.
+  const SlotSet& non_empty() const { return non_empty_; }
+  bool has_other_databases() const { return has_other_databases_; }
+  const TimelineHistory& history() const { return history_; }
+  const ReplicationStatus& replication() const { return replication_; }
+  const Fitness& fitness() const { return fitness_; }
+  // Returns when the last byte came over the replication link.
+  std::optional<Instant> linked_until() const { return linked_until_; }
+  void on_event(const FilesFound& e);
+  void on_event(const DatasetLoaded& e);
+  void on_event(const DatasetStatus& e);
+  void on_event(const ReplicationStatus& e);
+  void on_event(const Fitness& e) { fitness_ = e; }
+  void on_event(const FilesEnded&);
+  void on_event(const SyncedFrom& e);
+  void on_event(const DataDropped&);
+
+  // --- whose data this is (identity.cc) ---
+  const HeldData& held() const { return held_; }
+  bool has_generation() const { return generation_.value != 0; }
+  // The state file was lost, and with it the shard's ID, which the replicas still know.
+  bool has_made_up_shard_id() const { return has_made_up_shard_id_; }
+  bool is_outdated() const { return outdated_until_.has_value(); }
+  void restore(const PersistedData& stored);
+  void store(OwnState& state) const;
+  void describe(View& view) const;
+  void start();
+  void on_shard_id(const Node& sender);
+  void on_generation(const Node& sender);
+  // The shard has reached this epoch, and has writes that this copy lacks.
+  void note_outdated(ConfigEpoch epoch);
+  // This node's primary has got slots from another shard in this epoch.
+  void note_gained_slots(ConfigEpoch epoch);
+  void review_outdated();
+  // Recovery calls these four for a primary.
+  void begin_generation(bool has_lost_data);
+  void disown();
+  void serve_after_loss(DataLoss::Kind kind, bool is_accepted);
+  void offer_old_files(const Node& new_primary);
+  // Roles calls these five.
+  void on_promotion();
+  void before_following(const Node& primary);
+  void on_demotion();
+  void on_detach();
+  void reset();
+
+  // --- comparing copies (comparison.cc) ---
+  Origin origin_of(const TimelineHistory& copy, const Node& primary) const;
+  bool holds_nothing_of(const Node& primary) const;
+  // Returns the data that this node offers to its peers.
+  HeldData offered_copy() const;
+  // Greater means that the first node has the better copy. Either node may be this one.
+  std::partial_ordering rank_copies(const Node& first, const Node& second) const;
+  // Returns true if `replica` has synced with `primary`, and has a better copy than `other`.
+  bool is_ahead(const Node& replica, const NodeId& primary, const Node& other) const;
+  // The primary answers on the bus, and may hold writes that this replica lacks.
+  bool primary_is_back_with_more() const;
+  bus::GenerationInfo generation_info() const;
+  bus::HistoryInfo history_info_for(const Node& receiver) const;
+  // Returns the history that this voter has last heard from the candidate's primary.
+  std::optional<bus::Witness> witness_for(const Node& candidate) const;
+
+  // --- the roots of the shards (roots.cc) ---
+  const bus::ShardRoot& root_of(const Node& primary) const { return roots_[primary]; }
+  void on_history(const Node& sender, const bus::HistoryInfo& info);
+  // This replica becomes its shard's primary.
+  void inherit_root();
+  void forget_root(const Node& former_primary) { roots_[former_primary] = {}; }
+  // This replica leaves a healthy primary, so the next full sync need not set its copy aside.
+  void release_redundant_copy();
+  void review_root();
+
+  // --- lost writes (losses.cc) ---
+  const DataLoss& last_loss() const { return loss_; }
+  void record_loss(DataLoss::Kind kind, uint64_t missed_bytes = 0);
+  void note_witness(const bus::Witness& witness) { sightings_.push_back({witness.primary, now() - witness.age}); }
+  void forget_witnesses() { sightings_.clear(); }
+
+ private:
+  // The history that some node has heard from this replica's primary.
+  struct Sighting {
+    TimelineHistory history;
+    Instant at{};
+  };
+
+  DataGeneration next_generation() const;
+  void hold(const HeldData& data);
+  void hold_own_data() { hold({self_->id, generation_}); }
+  void end_outdated();
+  bool leaves_emptied_shard(const Node& primary) const;
+  void forget_empty_copy(const Node& primary);
+
+  bool must_store_root(const Node& primary) const;
+  void set_root(const Node& primary, const bus::ShardRoot& root);
+  void rename_root(const Node& primary, TimelineName name);
+  void learn_root_of_own_shard(const Node& sender, const bus::ShardRoot& told);
+
+  void note_primary_offset();
+  int64_t bytes_missed_while_cut_off(const Sighting& sighting) const;
+  int64_t bytes_only_in_stopped_sibling(const Node& sibling) const;
+  int64_t missed_bytes() const;
+  bool may_lack_last_writes() const;
+  void record_loss_by_promotion();
+
+  bool is_loaded_ = false;
+  SlotSet non_empty_;
+  bool has_other_databases_ = false;
+  TimelineHistory history_;
+  ReplicationStatus replication_;
+  Fitness fitness_;
+  std::optional<Instant> linked_until_;
+
+  // generation.h explains the first four.
+  DataGeneration generation_;
+  DataGeneration base_;
+  bool is_loss_accepted_ = false;
+  HeldData held_;
+  bool is_partial_ = false;
+  bool has_made_up_shard_id_ = false;
+  std::optional<ConfigEpoch> outdated_until_;
+
+  PerNode<bus::ShardRoot> roots_;
+  TimelineName released_root_;
+
+  DataLoss loss_;
+  ReplOffset primary_reached_;  // the greatest offset that a primary without a history told while the link was down
+  std::vector<Sighting> sightings_;
+};
+
+}  // namespace guccho::cluster

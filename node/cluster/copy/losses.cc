@@ -1,0 +1,95 @@
+// A node that begins to serve less than its shard held records the loss, and the operator reports it as DataLost.
+//
+// With `acknowledge primary`, a replica that was linked until its primary failed may lack the last writes without an
+// alarm. Each vote tells how far the primary had got when the voter last heard it. If the winner lacks those writes and
+// its link was already silent then, it was cut off, and that is a loss.
+#include <fmt/core.h>
+
+#include "node/cluster/copy/local_copy.h"
+#include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/queries/roster_checks.h"
+#include "node/timelines/comparison.h"
+
+namespace guccho::cluster {
+namespace {
+
+// A heartbeat that arrives this soon after the replication link broke may have been sent before the break.
+constexpr Millis kHeartbeatInFlight{500};
+// While the link is up, the runtime's last report of it may be this old.
+constexpr Millis kOldestReport{300};
+
+}  // namespace
+
+void LocalCopy::record_loss(DataLoss::Kind kind, uint64_t missed_bytes) {
+  loss_ = {.kind = kind, .at = step_->wall, .missed_bytes = missed_bytes};
+  files_->save_state_file();
+}
+
+void LocalCopy::note_primary_offset() {
+  if (replication_.link_up || replication_.down_since > now() - kHeartbeatInFlight) return;
+  if (timelines::compare(self_->primary->told.copy, history_).has_common_past()) return;
+  primary_reached_ = std::max(primary_reached_, self_->primary->offset);
+}
+
+int64_t LocalCopy::bytes_missed_while_cut_off(const Sighting& sighting) const {
+  const int64_t missed = timelines::bytes_only_in(sighting.history, history_);
+  if (missed == 0) return 0;
+  // Each process logs on a timeline of its own. A replica without that timeline has followed another process.
+  if (std::ranges::count(history_.timelines, sighting.history.timelines.back().name, &timelines::Timeline::name) == 0)
+    return missed;
+  if (linked_until_ > sighting.at - kHeartbeatInFlight) return 0;
+  const bool was_heard_here = sighting.at - failures_->heard_at(*self_->primary) < config_.node_timeout;
+  return replication_.link_up && was_heard_here && now() - sighting.at < kOldestReport ? 0 : missed;
+}
+
+// A running sibling is left out, since its heartbeat may only be newer than this node's last report of its own offset.
+int64_t LocalCopy::bytes_only_in_stopped_sibling(const Node& sibling) const {
+  const bool has_stopped = sibling.has(kUnreachable) || sibling.generation.held_partial;
+  if (&sibling == self_ || !has_stopped || sibling.told.is_loading || !is_ahead(sibling, self_->primary->id, *self_))
+    return 0;
+  if (timelines::compare(sibling.told.copy, history_).has_common_past())
+    return timelines::bytes_only_in(sibling.told.copy, history_);
+  return sibling.offset.value - replication_.offset.value;
+}
+
+int64_t LocalCopy::missed_bytes() const {
+  const Node& primary = *self_->primary;
+  int64_t missed = std::max<int64_t>(primary_reached_.value - replication_.offset.value, 0);
+  for (const Node* sibling : primary.replicas) missed = std::max(missed, bytes_only_in_stopped_sibling(*sibling));
+  if (!primary.told.is_loading)
+    missed = std::max(missed, bytes_missed_while_cut_off({primary.told.copy, primary.told_at}));
+  for (const Sighting& sighting : sightings_) missed = std::max(missed, bytes_missed_while_cut_off(sighting));
+  return missed;
+}
+
+bool LocalCopy::may_lack_last_writes() const {
+  const Node& primary = *self_->primary;
+  // A partial copy is known to be whole only if it has all that the primary's complete files have.
+  const bool has_its_files = primary.told.has_complete_files &&
+                             timelines::compare(history_, primary.told.copy).has_common_past() &&
+                             timelines::bytes_only_in(primary.told.copy, history_) == 0;
+  const bool never_followed = held_.source == self_->id && primary.failed();
+  return (is_partial_ && !has_its_files) || never_followed || replication_.diverged || is_outdated() ||
+         roster_checks_.is_non_member();
+}
+
+void LocalCopy::record_loss_by_promotion() {
+  const Node& primary = *self_->primary;
+  if (roster_checks_.is_member() && !replication_.diverged && !is_outdated()) return;
+  // A former primary without keys has lost nothing if its new shard has no keys either.
+  const bool is_foreign =
+      origin_of(history_, primary) == Origin::kForeign && primary.told.copy.last_write > ReplOffset();
+  if ((held_.source != self_->id || is_foreign) && holds_nothing_of(primary) && !replication_.link_up) {
+    step_->log(LogLevel::kWarning, "DataLost: this replica takes over without a copy of its primary's data.");
+    return record_loss(DataLoss::Kind::kPromotedEmpty);
+  }
+  const int64_t missed = missed_bytes();
+  if (missed == 0 && !may_lack_last_writes()) return;
+  step_->log(LogLevel::kWarning, fmt::format("DataLost: this replica was not in sync and takes over: it {}.",
+                                             missed == 0 ? "may lack the last writes"
+                                                         : fmt::format("lacks at least {} bytes of writes", missed)));
+  record_loss(DataLoss::Kind::kPromotedOutOfSync, static_cast<uint64_t>(missed));
+}
+
+}  // namespace guccho::cluster

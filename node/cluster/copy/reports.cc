@@ -1,0 +1,79 @@
+// Takes in what the runtime reports about the data.
+#include "node/cluster/copy/local_copy.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
+
+namespace guccho::cluster {
+
+void LocalCopy::on_event(const FilesFound& e) {
+  if (!is_loaded_) history_ = e.history;
+}
+
+void LocalCopy::on_event(const DatasetLoaded& e) {
+  is_loaded_ = true;
+  history_ = e.history;
+  non_empty_ = e.non_empty;
+  replication_.offset = e.offset;
+  step_->changed(Urgency::kNow);
+  if (self_->is_primary()) return;
+  // The primary may have gone on without this replica, whatever its files say.
+  is_partial_ = e.outcome != DatasetLoaded::Outcome::kNothing;
+  if (!is_partial_ && held_ != HeldData()) hold({});
+  if (self_->primary == nullptr) return;
+  // The process may have ended before it saved whose data it held. Files without keys may be older than the first sync.
+  if (is_partial_ && !e.non_empty.empty() && held_.source.is_null()) hold({.source = self_->primary->id});
+  step_->emit(SetReplicaOf{.primary = self_->primary->id, .reason = "as before the restart"});
+  if (self_->primary->version.knows_histories()) gossip_->send_ping(*self_->primary);
+}
+
+void LocalCopy::on_event(const DatasetStatus& e) {
+  non_empty_ = e.non_empty;
+  has_other_databases_ = e.other_databases;
+}
+
+void LocalCopy::on_event(const ReplicationStatus& e) {
+  step_->changed(e.boot != replication_.boot ? Urgency::kTick : Urgency::kRefresh);
+  if (e.link_up || replication_.link_up) linked_until_ = e.last_interaction;
+  if (is_loaded_) history_ = e.history;
+  replication_ = e;
+}
+
+// Files count as complete only for the generation that they name.
+void LocalCopy::on_event(const FilesEnded&) {
+  if (!is_loaded_ || !self_->is_primary() || held_.source != self_->id) return;
+  generation_ = next_generation();
+  hold_own_data();
+  step_->changed(Urgency::kNow);
+}
+
+void LocalCopy::on_event(const SyncedFrom& e) {
+  const Node* primary = nodes_->find(e.primary);
+  // A node that was promoted during the sync holds its own data by now.
+  if (primary == nullptr || self_->is_primary()) return;
+  is_partial_ = false;
+  primary_reached_ = ReplOffset();
+  forget_witnesses();
+  history_ = e.history;
+  if (primary == self_->primary) {
+    if (history_.root != TimelineName()) rename_root(*primary, history_.root);
+    if (std::exchange(released_root_, TimelineName()) != TimelineName()) {
+      files_->save_state_file();
+      step_->changed(Urgency::kTick);
+    }
+  }
+  // A primary that awaits a takeover feeds nobody, so this data is from one of its earlier starts.
+  const bool is_named = primary->generation_heard && !primary->generation.awaiting_takeover;
+  const HeldData synced{e.primary, is_named ? primary->generation.generation : DataGeneration()};
+  if (synced == held_) return;
+  hold(synced);
+  step_->changed(Urgency::kTick);
+}
+
+void LocalCopy::on_event(const DataDropped&) {
+  hold({});
+  history_ = {};
+  is_partial_ = false;
+  step_->changed(Urgency::kNow);
+}
+
+}  // namespace guccho::cluster

@@ -1,0 +1,100 @@
+// Finds the replica with the best copy of the lost data.
+//
+// The timeline histories decide. Data generations and offsets decide only where a history is unknown.
+#include <tuple>
+
+#include "node/cluster/copy/local_copy.h"
+#include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/recovery/recovery.h"
+#include "node/timelines/comparison.h"
+
+namespace guccho::cluster {
+
+// Data from an earlier primary of this shard counts too, since it may be all that is left. A node of an unknown shard
+// may be such a primary.
+bool Recovery::is_of_this_shard(const NodeId& source) const {
+  if (source.is_null()) return false;
+  const Node* node = nodes_->find(source);
+  return node == nullptr || node == self_ || node->primary == self_ || node->shard_id.is_null() ||
+         node->shard_id == self_->shard_id;
+}
+
+// Outdated files may list this node's present replica as its primary.
+bool Recovery::was_in_this_shard(const Node& node) const {
+  if (node.primary == self_) return true;
+  if (node.owns_slots() || primary_or_self(node).owns_slots()) return false;
+  return node.shard_id == self_->shard_id ||
+         (!node.primary_at_start.is_null() && node.primary_at_start == self_->primary_at_start);
+}
+
+bool Recovery::holds_lost_data(const Node& replica) const {
+  const NodeId& source = replica.generation.held_source;
+  const Origin origin = copy_->origin_of(replica.told.copy, *self_);
+  if (origin != Origin::kUnknown) return origin == Origin::kShard && !replica.told.is_loading && !source.is_null();
+  // A former primary that offers its own data may not have this shard's ID yet.
+  return source == replica.id || is_of_this_shard(source);
+}
+
+bool Recovery::is_better(const Node& replica, const Node* best) const {
+  if (best == nullptr) return true;
+  if (const std::partial_ordering order = timelines::rank(replica.told.copy, best->told.copy); order > 0 || order < 0)
+    return order > 0;
+  // A copy that reaches further in the same stream wins, even if it came from files.
+  const auto extends = [&](const Node& one, const Node& other) {
+    const bool is_same_stream =
+        other.generation.held_source != self_->id || other.generation.held_generation == one.generation.held_generation;
+    return is_same_stream && copy_->is_ahead(one, self_->id, other);
+  };
+  if (extends(replica, *best) || extends(*best, replica)) return extends(replica, *best);
+  // Otherwise a copy that never left memory wins, and then one that came from this node.
+  const auto rank = [&](const Node& n) {
+    return std::tuple(!n.generation.held_partial, n.generation.held_source == self_->id, n.generation.held_generation,
+                      n.offset);
+  };
+  return rank(replica) > rank(*best);
+}
+
+bool Recovery::holds_more_than(const Node& replica, const OlderCopy& files) const {
+  if (copy_->origin_of(files.history, *self_) == Origin::kForeign && replica.told.copy.last_write > ReplOffset())
+    return true;
+  // An equal copy that never left memory spares the shard the report of a possible loss.
+  const bool wins_tie = files.is_of_earlier_generation && !replica.generation.held_partial;
+  const std::partial_ordering order = timelines::rank(replica.told.copy, files.history);
+  if (order == std::partial_ordering::unordered) return replica.offset > files.offset || wins_tie;
+  return order > 0 || (order == 0 && wins_tie);
+}
+
+// All nodes count, since one that began to follow this primary just before it ended is no replica in its nodes.conf.
+Recovery::Holders Recovery::find_holders(const AwaitingTakeover& wait) const {
+  Holders holders;
+  for (const Node* n : *nodes_) {
+    // Redis cannot tell what it holds, so its silence only delays the end of the wait.
+    const bool is_redis = failures_->has_answered(*n) && !n->is_guccho();
+    const bool is_replica = n->primary == self_;
+    if (!n->is_peer() || (is_redis && !is_replica)) continue;
+    if (!n->generation_heard) {
+      holders.some_silent = true;
+      holders.silent_in_shard |= !is_redis && was_in_this_shard(*n);
+      holders.silent_replica_is_up |= !is_redis && is_replica && !n->has(kUnreachable);
+      holders.forbids_timeout |= !is_redis && (is_replica || !n->owns_slots());
+    }
+    if (!is_replica) continue;
+    const bool has_more =
+        n->generation_heard && holds_lost_data(*n) && (!wait.files || holds_more_than(*n, *wait.files));
+    const bool can_be_asked = links_->is_open(*n) && !n->failed();
+    if (has_more && can_be_asked && is_better(*n, holders.best)) holders.best = n;
+    const Origin origin = copy_->origin_of(n->told.copy, *self_);
+    holders.some_foreign |= origin == Origin::kForeign;
+    // A replica that has missed the shard's last root offers its copy only after it has heard that root.
+    const TimelineName its_root = n->told.receivers_root.name;
+    const bool lacks_root =
+        origin == Origin::kShard && its_root != TimelineName() && its_root != copy_->root_of(*self_).name;
+    holders.some_unavailable |=
+        (has_more && !can_be_asked) || n->generation.receiving || n->told.is_loading || lacks_root;
+  }
+  holders.forbids_timeout |= holders.some_unavailable;
+  return holders;
+}
+
+}  // namespace guccho::cluster

@@ -1,0 +1,152 @@
+// Files can call themselves complete and still be old, if the volume has returned from a snapshot. So a primary asks
+// its replicas before it serves such files, and it takes from its peers a role or slots that are newer than the files.
+#include <fmt/core.h>
+
+#include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/copy/local_copy.h"
+#include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/gossip/gossip.h"
+#include "node/cluster/incarnations/incarnations.h"
+#include "node/cluster/recovery/recovery.h"
+#include "node/cluster/roles/manual_failover.h"
+#include "node/cluster/roles/ownership.h"
+#include "node/cluster/state/candidacy.h"
+#include "node/cluster/state/service_state.h"
+#include "node/timelines/comparison.h"
+
+namespace guccho::cluster {
+
+Recovery::CompleteFiles* Recovery::complete_files() {
+  if (auto* asking = std::get_if<AskingReplicas>(&state_)) return asking;
+  return std::get_if<HearingLateReplicas>(&state_);
+}
+
+void Recovery::set_asking(bool is_asking) {
+  if (is_asking == is_asking_replicas()) return;
+  CompleteFiles files = std::move(*complete_files());
+  if (is_asking) {
+    state_ = AskingReplicas{std::move(files)};
+  } else {
+    state_ = HearingLateReplicas{std::move(files)};
+  }
+  step_->changed(Urgency::kNow);
+}
+
+// The last timeline of the files began with this start. A replica that has it got its newer writes from this process.
+bool Recovery::continues_files(const Node& replica, const TimelineHistory& files) const {
+  const TimelineHistory& copy = replica.told.copy;
+  return std::ranges::count(copy.timelines, files.timelines.back().name, &timelines::Timeline::name) == 0 &&
+         timelines::compare(copy, files).relation == timelines::Relation::kContains &&
+         timelines::bytes_only_in(copy, files) > 0;
+}
+
+bool Recovery::beats_files(const Node& replica, const TimelineHistory& files) const {
+  const TimelineHistory& copy = replica.told.copy;
+  if (copy_->origin_of(files, *self_) == Origin::kForeign)
+    return copy_->origin_of(copy, *self_) == Origin::kShard && copy.last_write > ReplOffset();
+  if (continues_files(replica, files) || timelines::is_far_ahead(copy, files)) return true;
+  // With an in-sync set, the tail of a diverged copy has no acknowledged write.
+  return acceptor_->in_sync_sets().binding(self_->id) == nullptr && timelines::rank(copy, files) > 0 &&
+         timelines::bytes_only_in(copy, files) > 0;
+}
+
+bool Recovery::owes_answer(const Node& replica, Instant deadline) const {
+  const bool has_read_marks = replica.told.is_loading && replica.told.copy.is_known();
+  if (replica.generation_heard || has_read_marks || replica.is_redis()) return false;
+  // The first heartbeat of a process has no history. A replica that has just sent one is about to answer.
+  const bool is_about_to_answer = replica.version.knows_histories() && replica.told_at == Instant() &&
+                                  now() - failures_->heard_at(replica) < config_.node_timeout;
+  return now() < deadline || is_about_to_answer;
+}
+
+// This primary has served already. The replica's full sync sets the missing writes aside.
+void Recovery::report_late_answer(const Node& replica, const TimelineHistory& files) {
+  const auto bytes = static_cast<uint64_t>(timelines::bytes_only_in(replica.told.copy, files));
+  step_->log(LogLevel::kWarning,
+             fmt::format("DataLost: the files of this primary lacked {} bytes of writes that replica {} has.", bytes,
+                         replica.id.view()));
+  copy_->record_loss(DataLoss::Kind::kRestartedFromFiles, bytes);
+  state_ = Settled{};
+  step_->changed(Urgency::kNow);
+}
+
+void Recovery::await_better_copy(TimelineHistory files) {
+  step_->mark(Mark::kFilesOutdated);
+  copy_->note_outdated(self_->config_epoch);
+  copy_->disown();
+  step_->changed(Urgency::kNow);
+  const ReplOffset end = files.end;
+  state_ = AwaitingTakeover{.files = OlderCopy{.history = std::move(files), .offset = end, .looked_complete = true},
+                            .since = now()};
+  tick();
+}
+
+void Recovery::review() {
+  CompleteFiles* files = complete_files();
+  if (files == nullptr) return;
+  if (!self_->is_primary()) {
+    set_asking(false);
+    return reset();
+  }
+  if (incarnations_->is_duplicate()) files->since = now();
+  const Instant deadline = files->since + config_.node_timeout;
+  bool waits = false;
+  for (const Node* replica : self_->replicas) {
+    if (service_.served_until) {
+      if (!replica->told.is_loading && continues_files(*replica, files->history))
+        return report_late_answer(*replica, files->history);
+    } else if (!beats_files(*replica, files->history)) {
+      waits |= owes_answer(*replica, deadline);
+    } else if (replica->told.is_loading) {
+      // A loading replica tells only an upper bound of its copy.
+      waits |= now() - failures_->heard_at(*replica) < config_.node_timeout;
+    } else {
+      step_->log(LogLevel::kWarning, fmt::format("FilesOutdated: replica {} has writes that the files of this primary "
+                                                 "lack. This primary serves nothing, and hands its role over.",
+                                                 replica->id.view()));
+      return await_better_copy(files->history);
+    }
+  }
+  set_asking(waits);
+  if (waits) step_->wake_at(deadline);
+}
+
+// An epoch is on disk before any peer hears of it, so these files are older than this node's election. The node becomes
+// the primary again, as one that lacks its last writes, and its best replica then takes over.
+void Recovery::resume_forgotten_role(const bus::UpdateBody& told) {
+  if (!copy_->is_loaded() || copy_->replication().full_sync || told.slots == nullptr || told.slots->empty()) return;
+  if (ownership_.has_newer_owner(*told.slots, told.config_epoch)) return;
+  step_->mark(Mark::kRoleResumed);
+  step_->log(LogLevel::kWarning,
+             fmt::format("FilesOutdated: this node became a primary in epoch {}, and its files are older.",
+                         told.config_epoch.value));
+  copy_->inherit_root();
+  nodes_->make_primary(*self_);
+  ownership_.resume(told);
+  election_.cancel();
+  manual_failovers_.end();
+  copy_->note_outdated(told.config_epoch);
+  on_loaded(
+      {.outcome = copy_->held().source.is_null() ? DatasetLoaded::Outcome::kNothing : DatasetLoaded::Outcome::kPartial,
+       .offset = copy_->replication().offset,
+       .outdated = true,
+       .history = copy_->history()});
+  step_->emit(PromoteSelf{.reason = "its peers list it as a primary"});
+  gossip_->broadcast_pong();
+}
+
+// The replica that takes over must find its primary with all of the shard's slots.
+void Recovery::resume_forgotten_slots(const bus::UpdateBody& told) {
+  if (service_.served_until || told.slots == nullptr || told.slots->empty()) return;
+  step_->log(LogLevel::kWarning, fmt::format("FilesOutdated: this node has reached epoch {}, and its files are older.",
+                                             told.config_epoch.value));
+  ownership_.resume(told);
+  copy_->note_outdated(told.config_epoch);
+  if (copy_->is_loaded() && !is_awaiting_takeover()) {
+    // The node's history may have grown since its start, by the deletion of keys whose slots it has lost.
+    await_better_copy(complete_files() != nullptr ? complete_files()->history : copy_->history());
+  }
+  gossip_->broadcast_pong();
+}
+
+}  // namespace guccho::cluster

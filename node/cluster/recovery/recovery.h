@@ -1,0 +1,110 @@
+// Decides whether a primary that has restarted may serve its data. docs/internals/recovery.md has the design.
+//
+// States:    without all of its data, it goes to AwaitingTakeover, and serves nothing. That ends when a replica is
+//            elected, or when the primary gives up and reports a loss.
+//            With complete files, it goes to AskingReplicas, and serves nothing either. If a replica has more writes,
+//            it goes on to AwaitingTakeover. Otherwise it serves in HearingLateReplicas. All other nodes are Settled.
+// Messages:  each replica's heartbeats describe its copy. The primary's heartbeats name the replica that should take
+//            over. That replica stands for a forced election, in which voters vote although the primary is up.
+// Saved:     nothing of its own. LocalCopy saves that the data was lost, so another restart waits again.
+// Waits:     AskingReplicas ends after a node timeout. AwaitingTakeover has no limit while an in-sync replica may have
+//            the data, or while the primary has no usable files and any Guccho replica may have it. Otherwise it ends
+//            after ten node timeouts. An administrator can always end it by accepting the loss.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <variant>
+
+#include "node/cluster/context.h"
+
+namespace guccho::cluster {
+
+class Recovery : Context {
+ public:
+  using Context::Context;
+
+  bool is_awaiting_takeover() const { return std::holds_alternative<AwaitingTakeover>(state_); }
+  bool is_asking_replicas() const { return std::holds_alternative<AskingReplicas>(state_); }
+  // Returns true if this node is a primary, and knows that its copy is the one to serve.
+  bool has_settled_data() const;
+  bool has_outdated_complete_files() const;
+  void describe(bus::GenerationInfo& info) const;
+
+  // --- a primary without all of its data (takeover.cc) ---
+  void on_loaded(const DatasetLoaded& e);
+  void tick();
+  void on_generation(const Node& sender);
+  // This node is a replica, and its primary may be asking it to take over.
+  void on_generation_of_primary();
+  Answer handle(const request::AcceptLoss&);
+  void on_demotion(const Node& new_primary);
+  void reset() { state_ = Settled{}; }
+  void check() const;
+
+  // --- files that may have returned from a snapshot of the volume (old_files.cc) ---
+  void review();
+  // Peers list this replica as a slot owner, in an epoch that it does not remember.
+  void resume_forgotten_role(const bus::UpdateBody& told);
+  // Peers list this primary with a later epoch than it remembers.
+  void resume_forgotten_slots(const bus::UpdateBody& told);
+
+ private:
+  struct Settled {};
+  struct CompleteFiles {
+    TimelineHistory history;
+    Instant since{};
+  };
+  struct AskingReplicas : CompleteFiles {};
+  struct HearingLateReplicas : CompleteFiles {};
+  // The primary's own files, which may lack its last writes.
+  struct OlderCopy {
+    TimelineHistory history;
+    ReplOffset offset;
+    bool is_of_earlier_generation = false;
+    bool looked_complete = false;
+  };
+  struct AwaitingTakeover {
+    std::optional<OlderCopy> files;
+    Instant since{};
+    std::optional<Instant> first_holder_at;
+    NodeId candidate;  // null until a replica is asked
+    Instant asked_at{};
+    bool has_no_in_sync_replica = false;
+  };
+  // What is known of the nodes that may hold the lost data.
+  struct Holders {
+    const Node* best = nullptr;
+    bool some_silent = false;
+    bool silent_in_shard = false;
+    bool silent_replica_is_up = false;  // A silent replica is not suspected, so it will probably speak soon.
+    bool some_unavailable = false;      // A replica has the data or is loading it, but cannot be asked now.
+    bool forbids_timeout = false;
+    bool some_foreign = false;  // A replica has data of another root.
+  };
+
+  // holders.cc
+  bool is_of_this_shard(const NodeId& source) const;
+  bool was_in_this_shard(const Node& node) const;
+  bool holds_lost_data(const Node& replica) const;
+  bool is_better(const Node& replica, const Node* best) const;
+  bool holds_more_than(const Node& replica, const OlderCopy& files) const;
+  Holders find_holders(const AwaitingTakeover& wait) const;
+
+  bool wait_for_in_sync_replicas(AwaitingTakeover& wait);
+  void ask_best_holder(AwaitingTakeover& wait, const Holders& holders);
+  void ask_to_take_over(AwaitingTakeover& wait, const Node& candidate);
+  void serve_own_data(std::string why, bool is_loss_accepted);
+
+  CompleteFiles* complete_files();
+  void set_asking(bool is_asking);
+  bool continues_files(const Node& replica, const TimelineHistory& files) const;
+  bool beats_files(const Node& replica, const TimelineHistory& files) const;
+  bool owes_answer(const Node& replica, Instant deadline) const;
+  void report_late_answer(const Node& replica, const TimelineHistory& files);
+  void await_better_copy(TimelineHistory files);
+
+  std::variant<Settled, AskingReplicas, HearingLateReplicas, AwaitingTakeover> state_;
+};
+
+}  // namespace guccho::cluster

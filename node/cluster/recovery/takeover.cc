@@ -1,0 +1,213 @@
+// A primary that returns without all of its data asks the replica with the best copy to take over.
+#include <fmt/core.h>
+
+#include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/acceptor/in_sync_sets.h"
+#include "node/cluster/copy/local_copy.h"
+#include "node/cluster/gossip/gossip.h"
+#include "node/cluster/incarnations/incarnations.h"
+#include "node/cluster/invariant.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/queries/roster_checks.h"
+#include "node/cluster/recovery/recovery.h"
+#include "node/cluster/roles/role_changes.h"
+#include "node/cluster/roles/roster.h"
+#include "node/cluster/state/candidacy.h"
+#include "node/cluster/state/service_state.h"
+#include "node/cluster/voters/voters.h"
+
+namespace guccho::cluster {
+namespace {
+
+// After the first replica with the data has spoken, the others have at least this long to show a better copy.
+constexpr Millis kHearOthers{200};
+constexpr Millis kAskCandidateAgain{3000};
+// This is in node timeouts.
+constexpr int kBoundedWait = 10;
+
+DataLoss::Kind kind_of_loss(bool has_files) {
+  return has_files ? DataLoss::Kind::kRestartedFromFiles : DataLoss::Kind::kRestartedEmpty;
+}
+
+}  // namespace
+
+bool Recovery::has_settled_data() const {
+  return self_->is_primary() && copy_->is_loaded() && !is_awaiting_takeover() && !is_asking_replicas() &&
+         !incarnations_->is_duplicate();
+}
+
+bool Recovery::has_outdated_complete_files() const {
+  const auto* wait = std::get_if<AwaitingTakeover>(&state_);
+  return wait != nullptr && wait->files && wait->files->looked_complete;
+}
+
+void Recovery::describe(bus::GenerationInfo& info) const {
+  const auto* wait = std::get_if<AwaitingTakeover>(&state_);
+  if (wait == nullptr) return;
+  info.awaiting_takeover = true;
+  info.candidate = wait->candidate;
+  info.names_non_member = wait->has_no_in_sync_replica;
+}
+
+void Recovery::on_loaded(const DatasetLoaded& e) {
+  const bool is_complete = e.outcome == DatasetLoaded::Outcome::kComplete;
+  // The generation is unknown if the state file was lost, or if redis-server wrote nodes.conf. A slot owner must then
+  // assume that a replica holds more. Complete files may also be a save of what was left after an earlier loss.
+  const bool is_known = copy_->has_generation();
+  const bool was_whole = copy_->held().source == self_->id && !copy_->is_outdated();
+  const bool has_lost_data = is_known ? !is_complete || !was_whole : self_->owns_slots();
+  const bool has_files =
+      e.outcome == DatasetLoaded::Outcome::kPartial || (is_complete && (!is_known || copy_->is_outdated()));
+  copy_->begin_generation(has_lost_data);
+  if (!has_lost_data) {
+    if (self_->owns_slots() && nodes_->size() > 1 && copy_->history().is_known())
+      state_ = AskingReplicas{{copy_->history(), now()}};
+    return;
+  }
+  if (nodes_->size() == 1) return copy_->serve_after_loss(kind_of_loss(has_files), false);
+  AwaitingTakeover wait{.since = now()};
+  if (has_files) wait.files = {e.history, e.offset, e.outdated};
+  state_ = std::move(wait);
+  step_->log(
+      LogLevel::kWarning,
+      fmt::format("This primary was restarted {}. It serves nothing until its replicas have said what they hold.",
+                  !is_known   ? "and does not know which data it held"
+                  : has_files ? "from files that may lack its last writes"
+                              : "without the data it held"));
+}
+
+void Recovery::serve_own_data(std::string why, bool is_loss_accepted) {
+  step_->log(LogLevel::kWarning, std::move(why));
+  copy_->serve_after_loss(kind_of_loss(std::get<AwaitingTakeover>(state_).files.has_value()), is_loss_accepted);
+  state_ = Settled{};
+  step_->changed(Urgency::kNow);
+}
+
+void Recovery::ask_to_take_over(AwaitingTakeover& wait, const Node& candidate) {
+  wait.candidate = candidate.id;
+  wait.asked_at = now();
+  step_->notice(fmt::format(
+      "This primary was restarted without its data: asking replica {} (generation {}, offset {}) to take over.",
+      candidate.id.view(), candidate.generation.held_generation.value, candidate.offset.value));
+  gossip_->ping_replicas();
+}
+
+// Only an in-sync replica has every acknowledged write, so the primary waits for those without a limit. Returns false
+// if the shard has no in-sync set, or if each in-sync replica has lost its copy or was forgotten.
+bool Recovery::wait_for_in_sync_replicas(AwaitingTakeover& wait) {
+  const InSyncSets& sets = acceptor_->in_sync_sets();
+  if (sets.binding(self_->id) == nullptr) {
+    // The set may have been lost with the state file. This node proposes an empty one, and the voters' answers correct
+    // it.
+    const bool may_have_lost_set =
+        voters_->has_forgotten() && config_.acknowledge_replica && sets.of(self_->id) == nullptr;
+    if (may_have_lost_set) acceptor_->void_in_sync_sets_of(self_->id, ConfigEpoch());
+    return may_have_lost_set;
+  }
+  const Node* best = nullptr;
+  bool some_may_hold_data = false;
+  for (const InSyncSet::Entry& member : sets.members_of(self_->id)) {
+    const Node* n = nodes_->find(member.node);
+    if (n == nullptr || (n->generation_heard && n->generation.boot != member.boot)) continue;
+    some_may_hold_data = true;
+    const bool is_ready = n->generation_heard && !n->told.is_loading && n->primary == self_;
+    if (is_ready && links_->is_open(*n) && !n->failed() && is_better(*n, best)) best = n;
+  }
+  // The set counts as the newest one only after a majority has confirmed it.
+  wait.has_no_in_sync_replica = !some_may_hold_data && (rosters_.is_confirmed() || !self_->owns_slots());
+  if (best != nullptr && (wait.candidate.is_null() || now() - wait.asked_at >= kAskCandidateAgain))
+    ask_to_take_over(wait, *best);
+  return !wait.has_no_in_sync_replica;
+}
+
+// If the best copy so far came from files too, the silent nodes get much more time to show a better one.
+void Recovery::ask_best_holder(AwaitingTakeover& wait, const Holders& holders) {
+  if (!wait.first_holder_at) wait.first_holder_at = now();
+  const Millis for_others = holders.silent_replica_is_up ? std::max(kHearOthers, config_.node_timeout) : kHearOthers;
+  const Instant until = *wait.first_holder_at +
+                        (holders.best->generation.held_partial ? config_.node_timeout * kBoundedWait : for_others);
+  const bool has_heard_enough = (!holders.some_silent && !holders.some_unavailable) || now() >= until;
+  if (wait.candidate.is_null() ? has_heard_enough : now() - wait.asked_at >= kAskCandidateAgain)
+    ask_to_take_over(wait, *holders.best);
+  step_->wake_at(until);
+}
+
+void Recovery::tick() {
+  auto* wait = std::get_if<AwaitingTakeover>(&state_);
+  if (wait == nullptr) return;
+  if (incarnations_->is_duplicate()) {
+    wait->since = now();  // The replicas answer another process, so this time does not count.
+    return;
+  }
+  if (wait_for_in_sync_replicas(*wait)) return;
+  const Holders holders = find_holders(*wait);
+  if (holders.best != nullptr) return ask_best_holder(*wait, holders);
+  // A copy that is known to be outdated waits for the shard's other nodes without a limit.
+  if (copy_->is_outdated() && (holders.silent_in_shard || holders.some_unavailable)) return;
+  // Only an accepted loss lets a replica replace its own data with this primary's.
+  if (!holders.some_silent && !holders.some_unavailable) {
+    return serve_own_data(wait->files ? "No replica holds more than the files of this primary: it serves them."
+                                      : "No replica holds the data that this primary lost: it serves what it has.",
+                          wait->files || holders.some_foreign);
+  }
+  // Outdated files may not list the shard's replicas, but those would have called within one timeout.
+  const int timeouts = copy_->is_outdated() && self_->replicas.empty() ? 1 : kBoundedWait;
+  if (now() - wait->since > config_.node_timeout * timeouts && (wait->files || !holders.forbids_timeout)) {
+    serve_own_data("No replica took over in time: this primary serves the data that it has.", true);
+  }
+}
+
+void Recovery::on_generation(const Node& sender) {
+  const auto* wait = std::get_if<AwaitingTakeover>(&state_);
+  if (wait == nullptr) return;
+  // A primary follows its successor when it loses its slots. Without slots, only the heartbeat shows the successor.
+  const bool was_elected =
+      wait->candidate == sender.id || (sender.shard_id == self_->shard_id && sender.config_epoch > self_->config_epoch);
+  if (sender.is_primary() && !self_->owns_slots() && was_elected)
+    return roles_.follow(sender, "it has taken over our shard");
+  if (sender.primary == self_) tick();
+}
+
+void Recovery::on_generation_of_primary() {
+  const Node& primary = *self_->primary;
+  const bus::GenerationInfo& g = primary.generation;
+  if (!g.awaiting_takeover || g.candidate != self_->id) {
+    if (manual_.until) manual_.until = std::min<Instant>(*manual_.until, now() + config_.manual_failover_timeout);
+    return;
+  }
+  if (!copy_->is_loaded()) return;
+  const NodeId source = copy_->offered_copy().source;
+  const bool has_its_data = copy_->origin_of(copy_->history(), primary) == Origin::kUnknown
+                                ? copy_->held().source == primary.id || is_of_this_shard(source)
+                                : !source.is_null();
+  if (!has_its_data && !roster_checks_.is_member()) return;
+  if (manual_.until && manual_.accepts_loss == g.names_non_member) {
+    if (manual_.may_start) manual_.until = now() + std::max(config_.manual_failover_timeout, election_.deadline());
+    return;
+  }
+  step_->notice(fmt::format("Primary {} lost its data and asks us to take over.", primary.id.view()));
+  election_.cancel();
+  manual_ = ManualFailover{.until = now() + config_.manual_failover_timeout, .may_start = true};
+  manual_.accepts_loss = g.names_non_member;
+}
+
+Answer Recovery::handle(const request::AcceptLoss&) {
+  if (!is_awaiting_takeover())
+    return refuse(Refusal::Kind::kNoLoss, "ERR This node is not waiting for a takeover of data that it lost");
+  serve_own_data("An administrator accepted the loss of the data that this primary held.", true);
+  voters_->note_alone_by_order();
+  return "OK";
+}
+
+void Recovery::on_demotion(const Node& new_primary) {
+  if (!is_awaiting_takeover()) return;
+  if (std::get<AwaitingTakeover>(state_).files) copy_->offer_old_files(new_primary);
+  state_ = Settled{};
+}
+
+void Recovery::check() const {
+  require(!step_->view->cluster_ok || (copy_->is_loaded() && !is_awaiting_takeover() && !is_asking_replicas()),
+          "a node without its data serves nothing");
+}
+
+}  // namespace guccho::cluster
