@@ -49,8 +49,6 @@ class ReplicaMigration;
 class Reports;
 class Requests;
 class RoleChanges;
-class RosterChecks;
-class Rosters;
 class ShardWaits;
 class Siblings;
 class SlotOwners;
@@ -62,7 +60,6 @@ class Voters;
 class Voting;
 class WholeSlotMoves;
 struct ManualFailover;
-struct MemberState;
 struct MoveState;
 struct OwnRecords;
 struct ServiceState;
@@ -87,20 +84,18 @@ struct Context {
   Pointer<Incarnations> incarnations_;
   Pointer<Voters> voters_;
   Pointer<Acceptor> acceptor_;
+  Pointer<InSyncReplicas> in_sync_;
   Pointer<LocalCopy> copy_;
   Pointer<Recovery> recovery_;
 
   // No protocol owns these parts and rules yet.
   MoveChecks& move_checks_;
-  RosterChecks& roster_checks_;
   CopyAge& copy_age_;
   Siblings& siblings_;
   Leftovers& leftovers_;
   MoveNews& move_news_;
   ManualFailovers& manual_failovers_;
   RoleChanges& roles_;
-  Rosters& rosters_;
-  InSyncReplicas& in_sync_;
   WholeSlotMoves& whole_slots_;
   Arrivals& arrivals_;
   Ownership& ownership_;
@@ -132,7 +127,6 @@ struct Context {
   OwnRecords& own_;
   MoveState& moves_;
   ManualFailover& manual_;
-  MemberState& members_;
   ServiceState& service_;
 };
 

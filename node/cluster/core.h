@@ -29,22 +29,20 @@
 #include "node/cluster/health/relief.h"
 #include "node/cluster/health/shard_wait.h"
 #include "node/cluster/health/state.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/queries/copy_age.h"
 #include "node/cluster/queries/move_checks.h"
-#include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/queries/siblings.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/leftovers.h"
 #include "node/cluster/roles/manual_failover.h"
-#include "node/cluster/roles/members.h"
 #include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/replica_migration.h"
 #include "node/cluster/roles/role_changes.h"
-#include "node/cluster/roles/roster.h"
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/roles/whole_slots.h"
 #include "node/cluster/state/candidacy.h"
@@ -64,18 +62,16 @@ struct Core : CoreState {
   Incarnations incarnations{*this};
   Voters voters{*this};
   Acceptor acceptor{*this};
+  InSyncReplicas in_sync{*this};
   LocalCopy copy{*this};
   Recovery recovery{*this};
   MoveChecks move_checks{*this};
-  RosterChecks roster_checks{*this};
   CopyAge copy_age{*this};
   Siblings siblings{*this};
   Leftovers leftovers{*this};
   MoveNews move_news{*this};
   ManualFailovers manual_failovers{*this};
   RoleChanges roles{*this};
-  Rosters rosters{*this};
-  InSyncReplicas in_sync{*this};
   WholeSlotMoves whole_slots{*this};
   Arrivals arrivals{*this};
   Ownership ownership{*this};

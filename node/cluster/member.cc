@@ -25,18 +25,16 @@ Context::Context(Core& core)
       incarnations_(&core.incarnations),
       voters_(&core.voters),
       acceptor_(&core.acceptor),
+      in_sync_(&core.in_sync),
       copy_(&core.copy),
       recovery_(&core.recovery),
       move_checks_(core.move_checks),
-      roster_checks_(core.roster_checks),
       copy_age_(core.copy_age),
       siblings_(core.siblings),
       leftovers_(core.leftovers),
       move_news_(core.move_news),
       manual_failovers_(core.manual_failovers),
       roles_(core.roles),
-      rosters_(core.rosters),
-      in_sync_(core.in_sync),
       whole_slots_(core.whole_slots),
       arrivals_(core.arrivals),
       ownership_(core.ownership),
@@ -68,7 +66,6 @@ Context::Context(Core& core)
       own_(core.own),
       moves_(core.moves),
       manual_(core.manual),
-      members_(core.members),
       service_(core.service) {}
 
 PersistedState PersistedState::fresh(const NodeId& self) {

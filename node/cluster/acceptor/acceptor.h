@@ -17,7 +17,6 @@
 #include "node/cluster/acceptor/proposal.h"
 #include "node/cluster/context.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/roles/ownership.h"
 
 namespace guccho::cluster {
 

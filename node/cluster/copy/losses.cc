@@ -8,7 +8,7 @@
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
-#include "node/cluster/queries/roster_checks.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/timelines/comparison.h"
 
 namespace guccho::cluster {
@@ -71,12 +71,12 @@ bool LocalCopy::may_lack_last_writes() const {
                              timelines::bytes_only_in(primary.told.copy, history_) == 0;
   const bool never_followed = held_.source == self_->id && primary.failed();
   return (is_partial_ && !has_its_files) || never_followed || replication_.diverged || is_outdated() ||
-         roster_checks_.is_non_member();
+         in_sync_->is_left_out();
 }
 
 void LocalCopy::record_loss_by_promotion() {
   const Node& primary = *self_->primary;
-  if (roster_checks_.is_member() && !replication_.diverged && !is_outdated()) return;
+  if (in_sync_->is_in_sync() && !replication_.diverged && !is_outdated()) return;
   // A former primary without keys has lost nothing if its new shard has no keys either.
   const bool is_foreign =
       origin_of(history_, primary) == Origin::kForeign && primary.told.copy.last_write > ReplOffset();

@@ -17,6 +17,7 @@
 #include "node/cluster/links/links.h"
 #include "node/cluster/queries/move_checks.h"
 #include "node/cluster/recovery/recovery.h"
+#include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/move_state.h"

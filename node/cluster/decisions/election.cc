@@ -9,11 +9,12 @@
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/queries/copy_age.h"
-#include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/queries/siblings.h"
+#include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/service_state.h"
@@ -60,7 +61,7 @@ const char* Election::reason_not_to_stand() {
     return "ClaimOpen: a move of the primary's slots is being decided";
   }
   const Node& primary = *self_->primary;
-  if (roster_checks_.is_non_member() && !manual_.accepts_loss && (forced() || primary.failed())) {
+  if (in_sync_->is_left_out() && !manual_.accepts_loss && (forced() || primary.failed())) {
     return "NoMember: this replica may lack acknowledged writes. The primary or a member must come back; or an "
            "administrator sends CLUSTER FAILOVER FORCE ACCEPT-LOSS";
   }
@@ -80,7 +81,7 @@ const char* Election::reason_not_to_stand() {
     return "CopyOutdated: this replica lacks the keys of slots that have moved to its shard. A node with these keys "
            "must come back; or an administrator sends CLUSTER FAILOVER FORCE ACCEPT-LOSS";
   }
-  if (roster_checks_.is_member()) return copy_->primary_is_back_with_more() ? kPrimaryIsBack : nullptr;
+  if (in_sync_->is_in_sync()) return copy_->primary_is_back_with_more() ? kPrimaryIsBack : nullptr;
   if (const char* reason = copy_age_.data_too_old(); reason != nullptr) return reason;
   if (copy_->primary_is_back_with_more()) return kPrimaryIsBack;
   return sibling_holds_more() ? "OlderData: we never synced with the failed primary, and a sibling did" : nullptr;
@@ -98,7 +99,7 @@ void Election::send_request(const Node& voter) {
   // The epoch that we stand in, also when the cluster has moved on: a vote of another epoch must not count here.
   m.header.current_epoch = election_.epoch();
   m.header.own->needed_silence_s =
-      forced() || roster_checks_.is_member() ? 0 : static_cast<uint32_t>(copy_age_.needed_silence().count());
+      forced() || in_sync_->is_in_sync() ? 0 : static_cast<uint32_t>(copy_age_.needed_silence().count());
   if (m.header.own->needed_silence_s != 0 && !voter.version.knows_healing()) return;
   if (forced()) m.header.message_flags |= bus::kMessageForceAck;
   if (election_.standing() != bus::Standing() && voter.version.knows_claims()) {
@@ -130,8 +131,8 @@ void Election::ask_again() {
 void Election::ask_for_votes() {
   Candidacy& e = election_;
   // The shards that go first may have taken the next epochs, and not told so yet.
-  e.ask(now(), {acceptor_->begin_epoch(e.shards_ahead()), self_->primary->config_epoch, roster_checks_.own_standing(),
-                roster_checks_.primary_as_member()});
+  e.ask(now(), {acceptor_->begin_epoch(e.shards_ahead()), self_->primary->config_epoch, in_sync_->own_standing(),
+                in_sync_->entry_of_primary()});
   votes_ = Round(*this);
   copy_->forget_witnesses();
   files_->save_now();
@@ -156,8 +157,8 @@ void Election::ask_for_votes() {
 // were asked for by another right than this replica has now.
 bool Election::is_overtaken() const {
   if (!election_.has_asked() || self_->primary == nullptr) return false;
-  if (election_.standing() != roster_checks_.own_standing() ||
-      (roster_checks_.is_non_member() && !election_.standing().accepts_loss))
+  if (election_.standing() != in_sync_->own_standing() ||
+      (in_sync_->is_left_out() && !election_.standing().accepts_loss))
     return true;
   return self_->primary->config_epoch != election_.primary_epoch();
 }

@@ -3,8 +3,8 @@
 
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/state/candidacy.h"
@@ -29,12 +29,12 @@ Answer Failovers::request_failover(const request::Failover& order) {
   }
   if (!copy_->is_loaded()) return refuse(Refusal::Kind::kLoading, "LOADING Redis is loading the dataset in memory");
   if (mode != Mode::kDefault && !order.accepts_loss) {
-    const auto kept = roster_checks_.check_promise("A forced failover", "Add ACCEPT-LOSS to force it all the same");
+    const auto kept = in_sync_->check_order("A forced failover", "Add ACCEPT-LOSS to force it all the same");
     if (!kept) return std::unexpected(kept.error());
   }
   election_.cancel();
   manual_failovers_.begin();
-  manual_.accepts_loss = order.accepts_loss && roster_checks_.is_non_member();
+  manual_.accepts_loss = order.accepts_loss && in_sync_->is_left_out();
   switch (mode) {
     case Mode::kTakeover:
       step_->log(LogLevel::kWarning, "Manual failover (takeover): taking the slots without a vote.");

@@ -15,12 +15,12 @@
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/queries/move_checks.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/state/candidacy.h"
-#include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voters.h"
 
@@ -99,7 +99,7 @@ void Reelection::win() {
   nodes_->set_config_epoch(*self_, round_->subject().epoch);
   end_round();
   // As any winner, it acknowledges nothing before a majority has a roster of its new epoch.
-  members_.proposed = members_.opened = false;
+  in_sync_->on_reelection();
   files_->must_save();
   step_->notice(fmt::format("This primary was elected again, in epoch {}.", self_->config_epoch.value));
   manual_failovers_.end();

@@ -6,9 +6,9 @@
 #include "node/cluster/decisions/election.h"
 #include "node/cluster/decisions/epochs.h"
 #include "node/cluster/decisions/reelection.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/ownership.h"
-#include "node/cluster/roles/roster.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -52,9 +52,9 @@ void ClaimMessages::on_claim_message(const Node& sender, const bus::Message& m) 
     case Step::kIdle:
       return arrivals_.on_source_idle(sender, body.claim);
     case Step::kAskRoster:
-      return rosters_.on_roster_request(sender);
+      return in_sync_->on_request(sender);
     case Step::kRosterStored:
-      return rosters_.on_roster_stored(sender, m);
+      return in_sync_->on_stored(sender, m);
   }
 }
 

@@ -20,6 +20,7 @@
 #include "node/cluster/health/relief.h"
 #include "node/cluster/health/shard_wait.h"
 #include "node/cluster/health/state.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
@@ -27,10 +28,8 @@
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/leftovers.h"
 #include "node/cluster/roles/manual_failover.h"
-#include "node/cluster/roles/members.h"
 #include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/replica_migration.h"
-#include "node/cluster/roles/roster.h"
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/move_state.h"
@@ -100,7 +99,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
    if (now() - reminded_at_ >= config_.node_timeout) {
      reminded_at_ = now();
      reelection_.tell_of_failed_candidates();
-     rosters_.ask_for_missed_rosters();
+     in_sync_->ask_for_missed_set();
    }
    replica_migration_.look_for_orphans();
  }
@@ -161,7 +160,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
    presence_.check_presence();
    leftovers_.review();
    copy_->review_root();
-   in_sync_.review();
+   in_sync_->review();
    gossip_->send_news();
  }
 

@@ -3,10 +3,10 @@
 
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/recovery/recovery.h"
-#include "node/cluster/roles/roster.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -32,7 +32,7 @@ void GossipIntake::on_extensions(const Node& sender, const bus::Extensions& x) {
     incarnations_->compare_with_former_process(sender);
   }
   if (x.generation) {
-    rosters_.compare_rosters(sender, *x.generation);
+    in_sync_->on_generation(sender, *x.generation);
     membership_->on_generation(sender, x);
     recovery_->on_generation(sender);
     copy_->on_generation(sender);

@@ -9,9 +9,9 @@
 #include "node/cluster/decisions/failovers.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/roles/role_changes.h"
@@ -111,7 +111,7 @@ Answer NodeRequests::handle(const request::SetConfigEpoch& r) {
 }
 
 Answer NodeRequests::handle(const request::BumpEpoch&) {
-  const auto kept = roster_checks_.check_promise("An epoch without a vote", "Set 'acknowledge primary' first");
+  const auto kept = in_sync_->check_order("An epoch without a vote", "Set 'acknowledge primary' first");
   if (!kept) return std::unexpected(kept.error());
   if (acceptor_->claim_about(self_->id) != nullptr || moves_.arrival.offered) {
     return refuse(Kind::kUndecided, "TRYAGAIN A move of slots is being decided");

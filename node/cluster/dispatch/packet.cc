@@ -13,12 +13,12 @@
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/health/port_probes.h"
 #include "node/cluster/health/relief.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/roles/ownership.h"
-#include "node/cluster/roles/roster.h"
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voters.h"
@@ -141,7 +141,7 @@ void Packets::on_health_note(const Node& sender, const HealthNote& note) {
     case HealthNote::Kind::kPortClosed:
       return port_probes_.on_port_closed(sender, note);
     case HealthNote::Kind::kPortOpen:
-      return port_probes_.on_port_open();
+      return in_sync_->on_port_open();
     case HealthNote::Kind::kDuplicateWrote:
       return incarnations_->on_duplicate_wrote(note);
   }
@@ -222,7 +222,7 @@ void Packets::close_votes(const Node& sender, const bus::Header& h) {
   acceptor_->close_votes(sender.id, h.current_epoch);
   claims_.close_votes(sender.id, h.current_epoch);
   reelection_.close_votes(sender.id, h.current_epoch);
-  rosters_.close_votes(sender.id, h.current_epoch);
+  in_sync_->close_votes(sender.id, h.current_epoch);
 }
 
 }  // namespace guccho::cluster

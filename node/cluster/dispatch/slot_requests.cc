@@ -7,8 +7,8 @@
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/roles/leftovers.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/roles/shard_moves.h"
@@ -94,7 +94,7 @@ Answer SlotRequests::opened() {
 }
 
 OrRefusal<void> SlotRequests::may_move_by_key() const {
-  return roster_checks_.check_promise("A move key by key", "Use CLUSTER MIGRATESLOTS");
+  return in_sync_->check_order("A move key by key", "Use CLUSTER MIGRATESLOTS");
 }
 
 Answer SlotRequests::handle(const request::SetSlotMigrating& r) {

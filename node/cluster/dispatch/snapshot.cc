@@ -5,10 +5,10 @@
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/print.h"
-#include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voters.h"
@@ -135,8 +135,8 @@ void Snapshots::publish_view() {
   if (!own_.arrival.from.is_null()) {
     for (const Node* peer : nodes_->shard_peers(*self_)) v.shard_peers.push_back(peer->id);
   }
-  v.member_rule = members_.rule;
-  v.members = roster_checks_.shown_members();
+  v.member_rule = in_sync_->rule();
+  v.members = in_sync_->shown_replicas();
   v.writes_paused = self_->is_primary() && manual_.until.has_value();
   v.forgotten = membership_->is_forgotten();
   v.stats = step_->stats;

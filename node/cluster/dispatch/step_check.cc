@@ -2,10 +2,10 @@
 #include "node/cluster/dispatch/step_check.h"
 
 #include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/invariant.h"
 #include "node/cluster/recovery/recovery.h"
-#include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
 
@@ -21,9 +21,7 @@ void StepCheck::check(const Commitments& before) const {
   require(!commits || saves, "a vote, an epoch and a promotion are saved in their own step");
   recovery_->check();
   incarnations_->check();
-  const MemberRule& rule = step_->view->member_rule;
-  require(!rule.active || rule.closed || members_.opened || !self_->owns_slots(),
-          "a primary acknowledges nothing before a majority has its roster");
+  in_sync_->check();
 }
 
 }  // namespace guccho::cluster

@@ -6,7 +6,6 @@
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/health/relief.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/state/service_state.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -77,10 +76,6 @@ void PortProbes::on_port_fails(const HealthNote& note) {
 void PortProbes::on_probe_request(const Node& sender, const HealthNote& note) {
   const Node& primary = sender.primary != nullptr ? *sender.primary : sender;
   if (primary.id == note.about) begin_probe(primary, sender);
-}
-
-void PortProbes::on_port_open() {
-  if (members_.port_check_until) members_.port_check_until = now();
 }
 
 void PortProbes::on_port_closed(const Node& judge, const HealthNote& note) {

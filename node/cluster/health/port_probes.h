@@ -29,7 +29,6 @@ class PortProbes : Context {
   void on_port_fails(const HealthNote& note);
   void on_probe_request(const Node& sender, const HealthNote& note);
   void on_port_closed(const Node& judge, const HealthNote& note);
-  void on_port_open();
   // After each event.
   void review();
   void on_event(const LinkEstablished& e);

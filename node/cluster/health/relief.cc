@@ -6,8 +6,8 @@
 #include "node/cluster/decisions/failovers.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/queries/copy_age.h"
-#include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/queries/siblings.h"
 #include "node/cluster/state/service_state.h"
 
@@ -38,8 +38,7 @@ Micros Reliefs::turn_of_replica() const {
 }
 
 bool Reliefs::is_fit_to_relieve(ReliefCause cause) const {
-  if (copy_->fitness() != Fitness() || !files_->can_save() || config_.replica_no_failover ||
-      roster_checks_.is_non_member())
+  if (copy_->fitness() != Fitness() || !files_->can_save() || config_.replica_no_failover || in_sync_->is_left_out())
     return false;
   switch (cause) {
     case ReliefCause::kFilesFail:

@@ -3,6 +3,7 @@
 
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/copy/local_copy.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/state/candidacy.h"
@@ -18,10 +19,9 @@ constexpr Millis kLeastShownWait{2000};
 }  // namespace
 
 std::string_view ShardWaits::wait_of_primary() {
-  const MemberState& m = members_;
   if (!voters_->census().meets_every_majority) return "NoMajority";
   if (recovery_->is_awaiting_takeover()) return copy_->is_outdated() ? "FilesOutdated" : "AwaitingReplica";
-  if (m.rule.closed || !std::ranges::all_of(m.awaited, &MemberState::Awaited::keeps_up)) {
+  if (in_sync_->waits_for_voters()) {
     return voters_->reaches_quorum() ? "RosterUnconfirmed" : "NoMajority";
   }
   const bool gives_slots = std::ranges::count(acceptor_->claims(), self_->id, &bus::Claim::from) != 0;

@@ -5,13 +5,12 @@
 #include "node/cluster/acceptor/in_sync_sets.h"
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/gossip/gossip.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/invariant.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/queries/roster_checks.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/role_changes.h"
-#include "node/cluster/roles/roster.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/voters/voters.h"
@@ -114,7 +113,7 @@ bool Recovery::wait_for_in_sync_replicas(AwaitingTakeover& wait) {
     if (is_ready && links_->is_open(*n) && !n->failed() && is_better(*n, best)) best = n;
   }
   // The set counts as the newest one only after a majority has confirmed it.
-  wait.has_no_in_sync_replica = !some_may_hold_data && (rosters_.is_confirmed() || !self_->owns_slots());
+  wait.has_no_in_sync_replica = !some_may_hold_data && (in_sync_->is_confirmed() || !self_->owns_slots());
   if (best != nullptr && (wait.candidate.is_null() || now() - wait.asked_at >= kAskCandidateAgain))
     ask_to_take_over(wait, *best);
   return !wait.has_no_in_sync_replica;
@@ -180,7 +179,7 @@ void Recovery::on_generation_of_primary() {
   const bool has_its_data = copy_->origin_of(copy_->history(), primary) == Origin::kUnknown
                                 ? copy_->held().source == primary.id || is_of_this_shard(source)
                                 : !source.is_null();
-  if (!has_its_data && !roster_checks_.is_member()) return;
+  if (!has_its_data && !in_sync_->is_in_sync()) return;
   if (manual_.until && manual_.accepts_loss == g.names_non_member) {
     if (manual_.may_start) manual_.until = now() + std::max(config_.manual_failover_timeout, election_.deadline());
     return;

@@ -7,6 +7,7 @@
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/recovery/recovery.h"
@@ -109,7 +110,7 @@ void Ownership::rebind(const Node& claimant, ConfigEpoch epoch, const SlotSet& c
     if (epoch < claimant.slots_epoch) slots_.note_unclaimed(s, {now(), epoch});  // a late message
     files_->note_news();
   });
-  if (!lost_slots.empty()) roles_.note_lost_slots();
+  if (!lost_slots.empty()) in_sync_->note_lost_slots();
   for (const NodeId& old : replaced) move_news_.replace_in_moves(old, claimant.id);
   if (takes_from_others && &claimant == self_->primary) copy_->note_gained_slots(epoch);
   if (new_primary == nullptr) {

@@ -7,7 +7,7 @@
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
-#include "node/cluster/queries/roster_checks.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/roles/shard_moves.h"
@@ -22,7 +22,7 @@ void RoleChanges::take_over(const std::string& reason) {
   const Node* old = self_->primary;
   step_->notice(reason);
   copy_->on_promotion();
-  if (roster_checks_.own_standing() != bus::Standing()) acceptor_->void_in_sync_sets_of(self_->id, self_->config_epoch);
+  if (in_sync_->own_standing() != bus::Standing()) acceptor_->void_in_sync_sets_of(self_->id, self_->config_epoch);
   nodes_->make_primary(*self_);
 
   if (old != nullptr) {
@@ -52,18 +52,12 @@ bool RoleChanges::bump_epoch_without_consensus() {
   return true;
 }
 
-// Replies that wait for the members must not leave any more.
-void RoleChanges::note_lost_slots() {
-  ++members_.rule.losses;
-  step_->changed(Urgency::kNow);
-}
-
 void RoleChanges::follow(const Node& primary, const std::string& reason) {
   if (self_ == &primary) return;
   service_.started_as_primary = false;
   copy_->before_following(primary);
   if (self_->is_primary()) {
-    note_lost_slots();
+    in_sync_->note_lost_slots();
     slots_.unassign_all(*self_);
     nodes_->make_replica(*self_);
     moves_.migrating.clear();

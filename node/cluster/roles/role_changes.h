@@ -14,7 +14,6 @@ class RoleChanges : Context {
   void take_over(const std::string& reason);
   // Raises our config epoch without asking. False when it was the greatest already.
   bool bump_epoch_without_consensus();
-  void note_lost_slots();
   void follow(const Node& primary, const std::string& reason);
 };
 

@@ -8,6 +8,7 @@
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/move_checks.h"
 #include "node/cluster/recovery/recovery.h"
@@ -15,7 +16,6 @@
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/state/move_state.h"
-#include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/whole_slots.h"
 
@@ -97,7 +97,7 @@ Answer WholeSlotMoves::handle(const request::LeaveSlots& r) {
     return refuse(Kind::kUndecided, "TRYAGAIN An earlier move of slots is not decided yet");
   }
   // Until then its predecessor may be elected, with other contents of these slots.
-  if (members_.rule.closed)
+  if (in_sync_->rule().closed)
     return refuse(Kind::kUndecided, "TRYAGAIN A majority has not stored this primary's roster yet");
   const bool confirmed = move_checks_.can_confirm(*self_, **target);
   const std::string obstacle = confirmed ? move_checks_.obstacle_to_claim({.from = self_->id, .to = r.to}) : "";

@@ -25,7 +25,6 @@ struct CoreState {
   OwnRecords own;
   MoveState moves;
   ManualFailover manual;
-  MemberState members;
   ServiceState service;
 };
 

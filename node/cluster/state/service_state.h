@@ -4,9 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string_view>
-#include <vector>
 
-#include "node/cluster/member_wait.h"
 #include "node/cluster/view.h"
 
 namespace guccho::cluster {
@@ -20,34 +18,6 @@ struct ManualFailover {
   bool may_start = false;                    // replica side: ask for votes now, with FORCEACK
   bool accepts_loss = false;                 // replica side: also as no member
   std::optional<Instant> catches_up_until;   // replica side: it then starts without the primary's last writes
-};
-
-// A primary's side of `acknowledge replica` (members.cc).
-struct MemberState {
-  // A replica that replies wait for.
-  struct Awaited {
-    bus::Roster::Entry member;
-    uint64_t since_version = 0;            // of the rule
-    std::optional<ReplOffset> needs = {};  // to have each write that was acknowledged without it
-    ReplOffset received = {};
-    Instant progress_at{};
-    bool keeps_up = true;
-    bool listed = false;  // some roster has named it
-    bool is_whole() const { return needs && received >= *needs; }
-  };
-  MemberRule rule;
-  std::vector<Awaited> awaited;
-  bool proposed = false;  // this node has made a roster since the rule became active
-  bool opened = false;    // ... and a majority has stored one
-  Instant serves_since{};
-  Instant reviewed_at{};
-  // The end of the log at the last two marks. A replica that has the older one is near enough to join.
-  ReplOffset older_mark;
-  ReplOffset newer_mark;
-  Instant marked_at{};
-  Instant query_at{};
-  std::optional<Instant> port_check_until = {};  // set while a running replica is about to be dropped
-  std::vector<NodeId> confirmed_members;
 };
 
 // Back after not running for a while (absence.cc).
