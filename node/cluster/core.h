@@ -15,18 +15,16 @@
 #include "node/cluster/dispatch/gossip.h"
 #include "node/cluster/dispatch/node_requests.h"
 #include "node/cluster/dispatch/packet.h"
-#include "node/cluster/dispatch/proof_requests.h"
 #include "node/cluster/dispatch/reports.h"
 #include "node/cluster/dispatch/requests.h"
 #include "node/cluster/dispatch/slot_requests.h"
 #include "node/cluster/dispatch/snapshot.h"
 #include "node/cluster/dispatch/step_check.h"
+#include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/health/absence.h"
-#include "node/cluster/health/port_probes.h"
-#include "node/cluster/health/relief.h"
 #include "node/cluster/health/shard_wait.h"
 #include "node/cluster/health/state.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
@@ -39,7 +37,6 @@
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/leftovers.h"
-#include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/replica_migration.h"
 #include "node/cluster/roles/role_changes.h"
@@ -47,6 +44,7 @@
 #include "node/cluster/roles/whole_slots.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/core_state.h"
+#include "node/cluster/step_down/step_down.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -62,6 +60,8 @@ struct Core : CoreState {
   Incarnations incarnations{*this};
   Voters voters{*this};
   Acceptor acceptor{*this};
+  ManualFailover manual_failover{*this};
+  StepDown step_down{*this};
   InSyncReplicas in_sync{*this};
   LocalCopy copy{*this};
   Recovery recovery{*this};
@@ -70,7 +70,6 @@ struct Core : CoreState {
   Siblings siblings{*this};
   Leftovers leftovers{*this};
   MoveNews move_news{*this};
-  ManualFailovers manual_failovers{*this};
   RoleChanges roles{*this};
   WholeSlotMoves whole_slots{*this};
   Arrivals arrivals{*this};
@@ -84,8 +83,6 @@ struct Core : CoreState {
   EpochGrants epochs{*this};
   Failovers failovers{*this};
   Presence presence{*this};
-  Reliefs reliefs{*this};
-  PortProbes port_probes{*this};
   Availability availability{*this};
   ShardWaits shard_waits{*this};
   GossipIntake intake{*this};
@@ -94,7 +91,6 @@ struct Core : CoreState {
   Reports reports{*this};
   NodeRequests node_requests{*this};
   SlotRequests slot_requests{*this};
-  ProofRequests proof_requests{*this};
   Requests requests{*this};
   Snapshots snapshots{*this};
   StepCheck step_check{*this};

@@ -25,6 +25,8 @@ Context::Context(Core& core)
       incarnations_(&core.incarnations),
       voters_(&core.voters),
       acceptor_(&core.acceptor),
+      manual_failover_(&core.manual_failover),
+      step_down_(&core.step_down),
       in_sync_(&core.in_sync),
       copy_(&core.copy),
       recovery_(&core.recovery),
@@ -33,7 +35,6 @@ Context::Context(Core& core)
       siblings_(core.siblings),
       leftovers_(core.leftovers),
       move_news_(core.move_news),
-      manual_failovers_(core.manual_failovers),
       roles_(core.roles),
       whole_slots_(core.whole_slots),
       arrivals_(core.arrivals),
@@ -47,8 +48,6 @@ Context::Context(Core& core)
       epochs_(core.epochs),
       failovers_(core.failovers),
       presence_(core.presence),
-      reliefs_(core.reliefs),
-      port_probes_(core.port_probes),
       availability_(core.availability),
       shard_waits_(core.shard_waits),
       intake_(core.intake),
@@ -57,7 +56,6 @@ Context::Context(Core& core)
       reports_(core.reports),
       node_requests_(core.node_requests),
       slot_requests_(core.slot_requests),
-      proof_requests_(core.proof_requests),
       requests_(core.requests),
       snapshots_(core.snapshots),
       step_check_(core.step_check),
@@ -65,7 +63,6 @@ Context::Context(Core& core)
       slots_(core.slots),
       own_(core.own),
       moves_(core.moves),
-      manual_(core.manual),
       service_(core.service) {}
 
 PersistedState PersistedState::fresh(const NodeId& self) {

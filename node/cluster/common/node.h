@@ -72,7 +72,6 @@ struct Node {
   mutable uint64_t asked_ping = 0;
   mutable CurrentEpoch epoch_answered;
   mutable std::optional<Instant> stood_at;
-  mutable Instant port_failed_at{};
   mutable std::optional<Instant> voted_time;
   mutable NodeId voted_replica;
   mutable std::optional<Instant> orphaned_since;

@@ -11,6 +11,7 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
@@ -159,7 +160,7 @@ std::string Claims::why_not_hand_over(const bus::Claim& claim) {
   if (!acceptor_->is_open(claim) || acceptor_->has_newer_owner(claim))
     return "The slots or the target have changed since the move began";
   if (acceptor_->claim_about(self_->id) != nullptr) return "An earlier move of slots is not decided yet";
-  if (manual_.until) return "This node hands its slots to a replica";
+  if (manual_failover_->is_running()) return "This node hands its slots to a replica";
   if (service_.absence.active || recovery_->is_awaiting_takeover()) return "This node may have been replaced";
   return move_checks_.obstacle_to_claim(claim);
 }

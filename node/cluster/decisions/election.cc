@@ -6,6 +6,7 @@
 
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/decisions/election_timing.h"
+#include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
@@ -17,7 +18,6 @@
 #include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/state/candidacy.h"
-#include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voters.h"
 
@@ -28,12 +28,6 @@ constexpr Millis kAskAgain{200};
 constexpr const char* kPrimaryIsBack = "PrimaryIsBack: the primary answers again, and may hold more than we do";
 
 }  // namespace
-
-// The primary holds writes back, and that ends: what comes later (a process that was stopped reads its sockets before
-// it looks at the clock) must not count.
-bool Election::forced() const {
-  return manual_.until && now() < *manual_.until && manual_.may_start;
-}
 
 // We hold what an earlier primary of the shard left us, and a sibling that can be reached has synced with this one. It
 // may have stood before us and failed: then it stands again.
@@ -61,11 +55,12 @@ const char* Election::reason_not_to_stand() {
     return "ClaimOpen: a move of the primary's slots is being decided";
   }
   const Node& primary = *self_->primary;
-  if (in_sync_->is_left_out() && !manual_.accepts_loss && (forced() || primary.failed())) {
+  if (in_sync_->is_left_out() && !manual_failover_->accepts_loss() &&
+      (manual_failover_->forces_election() || primary.failed())) {
     return "NoMember: this replica may lack acknowledged writes. The primary or a member must come back; or an "
            "administrator sends CLUSTER FAILOVER FORCE ACCEPT-LOSS";
   }
-  if (forced()) return nullptr;
+  if (manual_failover_->forces_election()) return nullptr;
   if (!primary.failed() || !primary.owns_slots()) return "";  // the ordinary case: nothing to report
   // What it gave up before it died we would not take over: a winner of nothing would follow nobody any more.
   if (const auto slots = slots_.claimed_by(primary); slots == nullptr || slots->empty()) return "";
@@ -98,10 +93,11 @@ void Election::send_request(const Node& voter) {
                  .body = bus::EmptyBody{}};
   // The epoch that we stand in, also when the cluster has moved on: a vote of another epoch must not count here.
   m.header.current_epoch = election_.epoch();
-  m.header.own->needed_silence_s =
-      forced() || in_sync_->is_in_sync() ? 0 : static_cast<uint32_t>(copy_age_.needed_silence().count());
+  m.header.own->needed_silence_s = manual_failover_->forces_election() || in_sync_->is_in_sync()
+                                       ? 0
+                                       : static_cast<uint32_t>(copy_age_.needed_silence().count());
   if (m.header.own->needed_silence_s != 0 && !voter.version.knows_healing()) return;
-  if (forced()) m.header.message_flags |= bus::kMessageForceAck;
+  if (manual_failover_->forces_election()) m.header.message_flags |= bus::kMessageForceAck;
   if (election_.standing() != bus::Standing() && voter.version.knows_claims()) {
     bus::ClaimBody body{.ledger = acceptor_->ledger(), .standing = election_.standing()};
     body.ledger.rosters.push_back(
@@ -171,7 +167,8 @@ void Election::count_votes() {
   }
   if (!votes_.is_won(false)) return;
   // What it was asked for must still be so: the primary has failed, or it waits for us.
-  if (!forced() && (self_->primary == nullptr || !self_->primary->failed() || copy_->primary_is_back_with_more()))
+  if (!manual_failover_->forces_election() &&
+      (self_->primary == nullptr || !self_->primary->failed() || copy_->primary_is_back_with_more()))
     return;
   if (self_->config_epoch.value < e.epoch().value) nodes_->set_config_epoch(*self_, ConfigEpoch(e.epoch().value));
   acceptor_->note_win(e.epoch());
@@ -210,7 +207,7 @@ void Election::run() {
     return;
   }
   Candidacy& e = election_;
-  election_timing_.schedule(votes_, forced());
+  election_timing_.schedule(votes_, manual_failover_->forces_election());
   if (now() < e.start()) {
     step_->wake_at(e.start());
     return;

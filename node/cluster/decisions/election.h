@@ -16,7 +16,6 @@ class Election : Context {
   void on_epoch_taken(const Node& voter, CurrentEpoch epoch);
 
  private:
-  bool forced() const;
   bool sibling_holds_more() const;
   const char* reason_not_to_stand();
   void report(const char* reason);

@@ -9,7 +9,6 @@ class Failovers : Context {
  public:
   using Context::Context;
 
-  Answer request_failover(const request::Failover& order);
   void on_event(const PrimaryOrder& e);
 };
 

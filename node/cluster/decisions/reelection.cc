@@ -12,6 +12,7 @@
 #include <fmt/core.h>
 
 #include "node/cluster/copy/local_copy.h"
+#include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
@@ -19,7 +20,6 @@
 #include "node/cluster/links/links.h"
 #include "node/cluster/queries/move_checks.h"
 #include "node/cluster/recovery/recovery.h"
-#include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voters.h"
@@ -102,7 +102,7 @@ void Reelection::win() {
   in_sync_->on_reelection();
   files_->must_save();
   step_->notice(fmt::format("This primary was elected again, in epoch {}.", self_->config_epoch.value));
-  manual_failovers_.end();
+  manual_failover_->end();
   gossip_->broadcast_pong();
 }
 

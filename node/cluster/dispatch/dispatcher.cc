@@ -12,12 +12,11 @@
 #include "node/cluster/dispatch/requests.h"
 #include "node/cluster/dispatch/snapshot.h"
 #include "node/cluster/dispatch/step_check.h"
+#include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/health/absence.h"
-#include "node/cluster/health/port_probes.h"
-#include "node/cluster/health/relief.h"
 #include "node/cluster/health/shard_wait.h"
 #include "node/cluster/health/state.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
@@ -27,13 +26,12 @@
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/leftovers.h"
-#include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/replica_migration.h"
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/move_state.h"
-#include "node/cluster/state/service_state.h"
+#include "node/cluster/step_down/step_down.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -87,7 +85,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
    gossip_->tick();
    gossip_->ping_at_random();
    visit_peers();
-   manual_failovers_.tick();
+   manual_failover_->tick();
    recovery_->tick();
    voters_->tick();
    ownership_.release_unclaimed();
@@ -105,12 +103,12 @@ void deliver(const Kind& event, Receivers&... receivers) {
  }
 
  void Dispatcher::on_event(const LinkEstablished& e) {
-   port_probes_.on_event(e);
+   step_down_->on_event(e);
    links_->on_event(e);
  }
 
  void Dispatcher::on_event(const LinkFailed& e) {
-   port_probes_.on_event(e);
+   step_down_->on_event(e);
    links_->on_event(e);
  }
 
@@ -128,8 +126,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
 
  void Dispatcher::on_event(const ReplicationStatus& e) {
    copy_->on_event(e);
-   if (manual_.until && self_->is_primary() && e.writes_stopped) manual_.writes_stopped = true;
-   manual_failovers_.tick();
+   manual_failover_->on_event(e);
  }
 
  // Votes that are on their way were asked for with the dropped data.
@@ -137,12 +134,12 @@ void deliver(const Kind& event, Receivers&... receivers) {
    if (self_->is_primary()) return;
    copy_->on_event(e);
    election_.cancel();
-   if (manual_.may_start) manual_failovers_.end();
+   if (manual_failover_->is_standing()) manual_failover_->end();
  }
 
  template <class Kind>
  void Dispatcher::on_event(const Kind& e) {
-   deliver(e, (port_probes_), *links_, *gossip_, (packets_), (requests_), (reports_), *copy_, (failovers_), (presence_),
+   deliver(e, *step_down_, *links_, *gossip_, (packets_), (requests_), (reports_), *copy_, (failovers_), (presence_),
            *files_);
  }
 
@@ -152,9 +149,9 @@ void deliver(const Kind& event, Receivers&... receivers) {
    membership_->review();
    claims_.review();
    arrivals_.review();
-   port_probes_.review();
+   step_down_->review_probes();
    copy_->review_outdated();
-   reliefs_.review();
+   step_down_->review();
    elections_.run();
    reelection_.run();
    presence_.check_presence();

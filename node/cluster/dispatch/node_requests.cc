@@ -6,14 +6,13 @@
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/decisions/epochs.h"
-#include "node/cluster/decisions/failovers.h"
+#include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/recovery/recovery.h"
-#include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/move_state.h"
@@ -45,7 +44,7 @@ Answer NodeRequests::handle(const request::Detach&) {
   if (self_->is_primary()) return "OK";
   nodes_->make_primary(*self_);
   election_.cancel();
-  manual_failovers_.end();
+  manual_failover_->end();
   moves_.of_primary = {};
   nodes_->set_shard_id(*self_, step_->rng.node_id());
   copy_->on_detach();
@@ -57,11 +56,6 @@ Answer NodeRequests::handle(const request::Detach&) {
   return "OK";
 }
 
-Answer NodeRequests::handle(const request::Failover& r) {
-  return r.accepts_loss && recovery_->is_awaiting_takeover() ? recovery_->handle(request::AcceptLoss())
-                                                             : failovers_.request_failover(r);
-}
-
 Answer NodeRequests::handle(const request::Reset& r) {
   if (self_->is_primary() && !copy_->non_empty().empty()) {
     return refuse(Kind::kNotEmpty, "ERR CLUSTER RESET can't be called with master nodes containing keys");
@@ -69,7 +63,7 @@ Answer NodeRequests::handle(const request::Reset& r) {
   const bool was_replica = self_->is_replica();
   nodes_->make_primary(*self_);
   election_.cancel();
-  manual_failovers_.end();
+  manual_failover_->end();
   for (uint16_t s = 0; s < kSlotCount; ++s) slots_.unassign(Slot(s));
   moves_.migrating.clear();
   moves_.importing.clear();

@@ -13,7 +13,6 @@ class NodeRequests : Context {
   Answer handle(const request::Forget& r);
   Answer handle(const request::Replicate& r);
   Answer handle(const request::Detach&);
-  Answer handle(const request::Failover& r);
   Answer handle(const request::Reset& r);
   Answer handle(const request::SetConfigEpoch& r);
   Answer handle(const request::BumpEpoch&);

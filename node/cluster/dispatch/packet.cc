@@ -9,18 +9,17 @@
 #include "node/cluster/decisions/voting.h"
 #include "node/cluster/dispatch/claim_messages.h"
 #include "node/cluster/dispatch/gossip.h"
+#include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
-#include "node/cluster/health/port_probes.h"
-#include "node/cluster/health/relief.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/state/slot_owners.h"
+#include "node/cluster/step_down/step_down.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -55,7 +54,7 @@ void Packets::learn_from_header(const Node& sender, const bus::Header& h) {
   membership_->on_header(sender, h);
   epochs_.observe_epochs(sender, h);
   if (&sender == self_->primary && (h.message_flags & bus::kMessagePaused) != 0)
-    manual_failovers_.on_paused_primary(h.offset);
+    manual_failover_->on_paused_primary(h.offset);
 }
 
 // A slot owner whose volume has returned from a snapshot may call itself a replica of its predecessor. If we believed
@@ -133,13 +132,13 @@ void Packets::on_health_note(const Node& sender, const HealthNote& note) {
     case HealthNote::Kind::kNoAnswer:
       return failures_->on_no_answer(sender);
     case HealthNote::Kind::kStalls:
-      return &sender == self_->primary ? reliefs_.offer(ReliefCause::kStalls) : void();
+      return step_down_->on_stalls(sender);
     case HealthNote::Kind::kPortFails:
-      return port_probes_.on_port_fails(note);
+      return step_down_->on_port_fails(note);
     case HealthNote::Kind::kProbePorts:
-      return port_probes_.on_probe_request(sender, note);
+      return step_down_->on_probe_request(sender, note);
     case HealthNote::Kind::kPortClosed:
-      return port_probes_.on_port_closed(sender, note);
+      return step_down_->on_port_closed(sender, note);
     case HealthNote::Kind::kPortOpen:
       return in_sync_->on_port_open();
     case HealthNote::Kind::kDuplicateWrote:
@@ -188,7 +187,7 @@ void Packets::on_event(const MessageReceived& e) {
       elections_.on_auth_ack(*sender, *e.message);
       break;
     case MessageType::kManualFailoverStart:
-      manual_failovers_.on_manual_start(*sender);
+      manual_failover_->on_pause_request(*sender);
       break;
     case MessageType::kUpdate:
       ownership_.on_update(std::get<bus::UpdateBody>(e.message->body));

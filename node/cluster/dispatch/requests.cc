@@ -3,6 +3,7 @@
 
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/decisions/claims.h"
+#include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/membership/membership.h"
@@ -49,7 +50,7 @@ void Requests::on_event(const ClientRequest& e) {
           return claims_.begin_hand_over(e.id, r.claim);
         } else {
           return ask_handler(r, *membership_, *failures_, *voters_, *recovery_, node_requests_, slot_requests_,
-                             proof_requests_, whole_slots_, arrivals_);
+                             *manual_failover_, whole_slots_, arrivals_);
         }
       },
       e.request);

@@ -3,6 +3,7 @@
 
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/copy/local_copy.h"
+#include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
@@ -137,7 +138,7 @@ void Snapshots::publish_view() {
   }
   v.member_rule = in_sync_->rule();
   v.members = in_sync_->shown_replicas();
-  v.writes_paused = self_->is_primary() && manual_.until.has_value();
+  v.writes_paused = manual_failover_->is_paused();
   v.forgotten = membership_->is_forgotten();
   v.stats = step_->stats;
   v.version = step_->view == nullptr ? 1 : step_->view->version + 1;

@@ -2,9 +2,9 @@
 #include <fmt/core.h>
 
 #include "node/cluster/copy/local_copy.h"
+#include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/state/service_state.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -21,7 +21,7 @@ bool InSyncReplicas::is_left_out() const {
 
 bus::Standing InSyncReplicas::own_standing() const {
   if (!is_in_sync() && !is_left_out()) return {};
-  return {.boot = copy_->replication().boot, .accepts_loss = manual_.accepts_loss};
+  return {.boot = copy_->replication().boot, .accepts_loss = manual_failover_->accepts_loss()};
 }
 
 InSyncSet::Entry InSyncReplicas::entry_of_primary() const {

@@ -1,6 +1,7 @@
 // Makes the header of each message, and sends the messages.
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/copy/local_copy.h"
+#include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/state/candidacy.h"
@@ -54,7 +55,7 @@ bus::Header Links::make_header(bus::MessageType type, const Node* to) const {
   if (election_.awaits_votes() && is_heartbeat && to != nullptr && to->is_guccho() && to->version.lacks_claims()) {
     h.current_epoch = CurrentEpoch(election_.epoch().value - 1);
   }
-  if (self_->is_primary() && manual_.until && manual_.writes_stopped) h.message_flags |= bus::kMessagePaused;
+  if (manual_failover_->has_final_offset()) h.message_flags |= bus::kMessagePaused;
   return h;
 }
 

@@ -4,11 +4,11 @@
 
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/copy/local_copy.h"
+#include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/recovery/recovery.h"
-#include "node/cluster/roles/manual_failover.h"
 #include "node/cluster/roles/ownership.h"
 #include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/service_state.h"
@@ -124,7 +124,7 @@ void Recovery::resume_forgotten_role(const bus::UpdateBody& told) {
   nodes_->make_primary(*self_);
   ownership_.resume(told);
   election_.cancel();
-  manual_failovers_.end();
+  manual_failover_->end();
   copy_->note_outdated(told.config_epoch);
   on_loaded(
       {.outcome = copy_->held().source.is_null() ? DatasetLoaded::Outcome::kNothing : DatasetLoaded::Outcome::kPartial,

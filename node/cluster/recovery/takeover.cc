@@ -4,6 +4,7 @@
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/acceptor/in_sync_sets.h"
 #include "node/cluster/copy/local_copy.h"
+#include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/incarnations/incarnations.h"
@@ -11,8 +12,6 @@
 #include "node/cluster/links/links.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/role_changes.h"
-#include "node/cluster/state/candidacy.h"
-#include "node/cluster/state/service_state.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -170,24 +169,13 @@ void Recovery::on_generation(const Node& sender) {
 void Recovery::on_generation_of_primary() {
   const Node& primary = *self_->primary;
   const bus::GenerationInfo& g = primary.generation;
-  if (!g.awaiting_takeover || g.candidate != self_->id) {
-    if (manual_.until) manual_.until = std::min<Instant>(*manual_.until, now() + config_.manual_failover_timeout);
-    return;
-  }
+  if (!g.awaiting_takeover || g.candidate != self_->id) return manual_failover_->limit_to_timeout();
   if (!copy_->is_loaded()) return;
   const NodeId source = copy_->offered_copy().source;
   const bool has_its_data = copy_->origin_of(copy_->history(), primary) == Origin::kUnknown
                                 ? copy_->held().source == primary.id || is_of_this_shard(source)
                                 : !source.is_null();
-  if (!has_its_data && !in_sync_->is_in_sync()) return;
-  if (manual_.until && manual_.accepts_loss == g.names_non_member) {
-    if (manual_.may_start) manual_.until = now() + std::max(config_.manual_failover_timeout, election_.deadline());
-    return;
-  }
-  step_->notice(fmt::format("Primary {} lost its data and asks us to take over.", primary.id.view()));
-  election_.cancel();
-  manual_ = ManualFailover{.until = now() + config_.manual_failover_timeout, .may_start = true};
-  manual_.accepts_loss = g.names_non_member;
+  if (has_its_data || in_sync_->is_in_sync()) manual_failover_->on_takeover_request(g.names_non_member);
 }
 
 Answer Recovery::handle(const request::AcceptLoss&) {

@@ -7,6 +7,7 @@
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/claim_text.h"
 #include "node/cluster/copy/local_copy.h"
+#include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
@@ -93,7 +94,7 @@ Answer Arrivals::handle(const request::ExpectSlots& r) {
 Answer Arrivals::handle(const request::OfferClaim& r) {
   const Arrival& arrival = own_.arrival;
   if (arrival.from.is_null()) return refuse(Refusal::Kind::kSlotNotMoving, "ERR These slots are not arriving");
-  if (service_.absence.active || recovery_->is_awaiting_takeover() || manual_.until) {
+  if (service_.absence.active || recovery_->is_awaiting_takeover() || manual_failover_->is_running()) {
     return refuse(Refusal::Kind::kUndecided, "TRYAGAIN The target may be replaced by a replica");
   }
   for (const Node* peer : nodes_->shard_peers(*self_)) {

@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 
 #include "node/cluster/copy/local_copy.h"
+#include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/state/service_state.h"
@@ -38,7 +39,8 @@ void ReplicaMigration::track_orphans() {
 
 void ReplicaMigration::migrate_to_orphan() {
   const Node* mine = self_->primary;
-  if (!config_.allow_replica_migration || !service_.state_ok || mine == nullptr || manual_.until || mine->failed())
+  if (!config_.allow_replica_migration || !service_.state_ok || mine == nullptr || manual_failover_->is_running() ||
+      mine->failed())
     return;
   if (working_replicas(*mine) <= static_cast<size_t>(config_.migration_barrier)) return;
   const Node* target = nullptr;

@@ -24,7 +24,6 @@ struct CoreState {
   SlotOwners slots{step.now, step.changes, nodes};
   OwnRecords own;
   MoveState moves;
-  ManualFailover manual;
   ServiceState service;
 };
 

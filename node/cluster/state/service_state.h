@@ -9,17 +9,6 @@
 
 namespace guccho::cluster {
 
-// A manual failover, as the primary or as its replica (manual_failover.cc).
-struct ManualFailover {
-  std::optional<Instant> until;              // nothing: none is under way
-  NodeId replica;                            // primary side: who asked
-  bool writes_stopped = false;               // primary side: the runtime said so, our offset is final
-  std::optional<ReplOffset> primary_offset;  // replica side: the final offset of the primary
-  bool may_start = false;                    // replica side: ask for votes now, with FORCEACK
-  bool accepts_loss = false;                 // replica side: also as no member
-  std::optional<Instant> catches_up_until;   // replica side: it then starts without the primary's last writes
-};
-
 // Back after not running for a while (absence.cc).
 struct Absence {
   bool active = false;
