@@ -16,12 +16,9 @@ struct Core;
 class Acceptor;
 class Arrivals;
 class Availability;
-class Candidacy;
 class ClaimMessages;
 class Claims;
-class CopyAge;
 class Election;
-class ElectionTiming;
 class EpochGrants;
 class Failovers;
 class FailureDetector;
@@ -47,7 +44,6 @@ class Reports;
 class Requests;
 class RoleChanges;
 class ShardWaits;
-class Siblings;
 class SlotOwners;
 class SlotRequests;
 class Snapshots;
@@ -55,7 +51,6 @@ class StateFiles;
 class StepCheck;
 class StepDown;
 class Voters;
-class Voting;
 class WholeSlotMoves;
 struct MoveState;
 struct OwnRecords;
@@ -81,6 +76,8 @@ struct Context {
   Pointer<Incarnations> incarnations_;
   Pointer<Voters> voters_;
   Pointer<Acceptor> acceptor_;
+  Pointer<Election> election_;
+  Pointer<Reelection> reelection_;
   Pointer<ManualFailover> manual_failover_;
   Pointer<StepDown> step_down_;
   Pointer<InSyncReplicas> in_sync_;
@@ -89,8 +86,6 @@ struct Context {
 
   // No protocol owns these parts and rules yet.
   MoveChecks& move_checks_;
-  CopyAge& copy_age_;
-  Siblings& siblings_;
   Leftovers& leftovers_;
   MoveNews& move_news_;
   RoleChanges& roles_;
@@ -98,10 +93,6 @@ struct Context {
   Arrivals& arrivals_;
   Ownership& ownership_;
   ReplicaMigration& replica_migration_;
-  Voting& voting_;
-  ElectionTiming& election_timing_;
-  Election& elections_;
-  Reelection& reelection_;
   Claims& claims_;
   EpochGrants& epochs_;
   Failovers& failovers_;
@@ -117,7 +108,6 @@ struct Context {
   Requests& requests_;
   Snapshots& snapshots_;
   StepCheck& step_check_;
-  Candidacy& election_;
   SlotOwners& slots_;
   OwnRecords& own_;
   MoveState& moves_;

@@ -4,12 +4,8 @@
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/decisions/claims.h"
-#include "node/cluster/decisions/election.h"
-#include "node/cluster/decisions/election_timing.h"
 #include "node/cluster/decisions/epochs.h"
 #include "node/cluster/decisions/failovers.h"
-#include "node/cluster/decisions/reelection.h"
-#include "node/cluster/decisions/voting.h"
 #include "node/cluster/dispatch/claim_messages.h"
 #include "node/cluster/dispatch/dispatcher.h"
 #include "node/cluster/dispatch/gossip.h"
@@ -20,6 +16,7 @@
 #include "node/cluster/dispatch/slot_requests.h"
 #include "node/cluster/dispatch/snapshot.h"
 #include "node/cluster/dispatch/step_check.h"
+#include "node/cluster/election/election.h"
 #include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
@@ -31,10 +28,9 @@
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/queries/copy_age.h"
 #include "node/cluster/queries/move_checks.h"
-#include "node/cluster/queries/siblings.h"
 #include "node/cluster/recovery/recovery.h"
+#include "node/cluster/reelection/reelection.h"
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/leftovers.h"
 #include "node/cluster/roles/ownership.h"
@@ -42,7 +38,6 @@
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/roles/whole_slots.h"
-#include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/core_state.h"
 #include "node/cluster/step_down/step_down.h"
 #include "node/cluster/voters/voters.h"
@@ -60,14 +55,14 @@ struct Core : CoreState {
   Incarnations incarnations{*this};
   Voters voters{*this};
   Acceptor acceptor{*this};
+  Election election{*this};
+  Reelection reelection{*this};
   ManualFailover manual_failover{*this};
   StepDown step_down{*this};
   InSyncReplicas in_sync{*this};
   LocalCopy copy{*this};
   Recovery recovery{*this};
   MoveChecks move_checks{*this};
-  CopyAge copy_age{*this};
-  Siblings siblings{*this};
   Leftovers leftovers{*this};
   MoveNews move_news{*this};
   RoleChanges roles{*this};
@@ -75,10 +70,6 @@ struct Core : CoreState {
   Arrivals arrivals{*this};
   Ownership ownership{*this};
   ReplicaMigration replica_migration{*this};
-  Voting voting{*this};
-  ElectionTiming election_timing{*this};
-  Election elections{*this};
-  Reelection reelection{*this};
   Claims claims{*this};
   EpochGrants epochs{*this};
   Failovers failovers{*this};
@@ -94,7 +85,6 @@ struct Core : CoreState {
   Requests requests{*this};
   Snapshots snapshots{*this};
   StepCheck step_check{*this};
-  Candidacy election{*this};
   Dispatcher dispatcher{*this};
 };
 

@@ -2,7 +2,7 @@
 #include <fmt/core.h>
 
 #include "node/cluster/acceptor/acceptor.h"
-#include "node/cluster/state/candidacy.h"
+#include "node/cluster/election/election.h"
 #include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
@@ -93,8 +93,8 @@ std::optional<NodeId> Acceptor::find_open_vote(const Proposal& proposal, bool of
 }
 
 std::optional<bus::OpenVote> Acceptor::own_candidacy() const {
-  if (!election_.awaits_votes() || self_->primary == nullptr) return std::nullopt;
-  return bus::OpenVote{self_->id, self_->primary->id, election_.epoch()};
+  if (!election_->awaits_votes() || self_->primary == nullptr) return std::nullopt;
+  return bus::OpenVote{self_->id, self_->primary->id, election_->epoch()};
 }
 
 std::optional<NodeId> Acceptor::possible_winner(const bus::Claim& claim) const {

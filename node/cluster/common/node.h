@@ -71,9 +71,6 @@ struct Node {
   mutable uint64_t pongs_received = 0;
   mutable uint64_t asked_ping = 0;
   mutable CurrentEpoch epoch_answered;
-  mutable std::optional<Instant> stood_at;
-  mutable std::optional<Instant> voted_time;
-  mutable NodeId voted_replica;
   mutable std::optional<Instant> orphaned_since;
   mutable bool knows_our_slots = true;
   mutable NodeIndex view_index = kNoNode;

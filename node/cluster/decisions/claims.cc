@@ -11,6 +11,7 @@
 
 #include <fmt/core.h>
 
+#include "node/cluster/election/election.h"
 #include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
@@ -20,7 +21,6 @@
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/shard_moves.h"
-#include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
@@ -35,9 +35,6 @@ using Step = bus::ClaimBody::Step;
 constexpr Millis kAskForClaimAgain{100};
 // A holder leaves the asking to the source for so long.
 constexpr Millis kHolderWaits{300};
-// A candidate that has not won after the first time gives way to a claim for the second.
-constexpr Millis kCandidateInsists{200};
-constexpr Millis kCandidateGivesWay{500};
 
 bool is_of_shards(const Node& node, const bus::Claim& claim) {
   return node.primary != nullptr && (node.primary->id == claim.from || node.primary->id == claim.to);
@@ -131,16 +128,6 @@ void Claims::pursue(const bus::Claim& claim) {
   drop_claim(claim);
 }
 
-// Votes and claims may be split so that neither has a majority. Only the candidate can give its votes back.
-void Claims::give_way(const bus::Claim& claim) {
-  if (!election_.awaits_votes() || !is_of_shards(*self_, claim) || now() - election_.start() < kCandidateInsists)
-    return;
-  step_->notice("This replica leaves the election, so that a move of its primary's slots can be decided.");
-  step_->mark(Mark::kCandidateGivesWay);
-  election_.withdraw(now() + kCandidateGivesWay);
-  gossip_->broadcast_pong();
-}
-
 Step Claims::judge_claim(const bus::Claim& claim) {
   if (has_ended(claim) || !files_->can_save()) return Step::kNews;
   const Proposal proposal = Proposal::of_claim(claim);
@@ -149,7 +136,7 @@ Step Claims::judge_claim(const bus::Claim& claim) {
     acceptor_->refuse_for_good(claim);
     return Step::kRefused;
   }
-  give_way(claim);
+  if (is_of_shards(*self_, claim)) election_->give_way_to_claim();
   return voters_->is_voter(*self_) && !acceptor_->agree(proposal) ? Step::kAccepted : Step::kNews;
 }
 

@@ -30,7 +30,6 @@ class Claims : Context {
   void ask_voters(Round& round);
   bool has_ended(const bus::Claim& claim) const;
   void pursue(const bus::Claim& claim);
-  void give_way(const bus::Claim& claim);
   bus::ClaimBody::Step judge_claim(const bus::Claim& claim);
   std::string why_not_hand_over(const bus::Claim& claim);
 

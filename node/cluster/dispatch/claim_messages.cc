@@ -3,10 +3,10 @@
 
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/decisions/claims.h"
-#include "node/cluster/decisions/election.h"
 #include "node/cluster/decisions/epochs.h"
-#include "node/cluster/decisions/reelection.h"
+#include "node/cluster/election/election.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
+#include "node/cluster/reelection/reelection.h"
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/ownership.h"
 #include "node/cluster/voters/voters.h"
@@ -26,14 +26,14 @@ void ClaimMessages::on_claim_message(const Node& sender, const bus::Message& m) 
   if (body.step == Step::kPromises || became_voter) acceptor_->inherit_promises(body.ledger);
   switch (body.step) {
     case Step::kNews:
-      return reelection_.learn_of_failed_candidates(body.ledger);
+      return reelection_->learn_of_failed_candidates(body.ledger);
     case Step::kEpochTaken:
-      elections_.on_epoch_taken(sender, CurrentEpoch(body.claim.epoch.value));
-      return reelection_.on_reelection_answer(sender, m);
+      election_->on_epoch_taken(sender, CurrentEpoch(body.claim.epoch.value));
+      return reelection_->on_answer(sender, m);
     case Step::kReelected:
-      return reelection_.on_reelection_answer(sender, m);
+      return reelection_->on_answer(sender, m);
     case Step::kAskReelection:
-      return reelection_.on_reelection_request(sender, body.claim);
+      return reelection_->on_request(sender, body.claim);
     case Step::kPromises:
       return voters_->on_promises(sender, m.header);
     case Step::kAskPromises:

@@ -4,14 +4,13 @@
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/decisions/claims.h"
-#include "node/cluster/decisions/election.h"
 #include "node/cluster/decisions/failovers.h"
-#include "node/cluster/decisions/reelection.h"
 #include "node/cluster/dispatch/packet.h"
 #include "node/cluster/dispatch/reports.h"
 #include "node/cluster/dispatch/requests.h"
 #include "node/cluster/dispatch/snapshot.h"
 #include "node/cluster/dispatch/step_check.h"
+#include "node/cluster/election/election.h"
 #include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
@@ -24,12 +23,12 @@
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/recovery/recovery.h"
+#include "node/cluster/reelection/reelection.h"
 #include "node/cluster/roles/arrival.h"
 #include "node/cluster/roles/leftovers.h"
 #include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/replica_migration.h"
 #include "node/cluster/roles/shard_moves.h"
-#include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/step_down/step_down.h"
 #include "node/cluster/voters/voters.h"
@@ -96,7 +95,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
    shard_waits_.review();
    if (now() - reminded_at_ >= config_.node_timeout) {
      reminded_at_ = now();
-     reelection_.tell_of_failed_candidates();
+     reelection_->tell_of_failed_candidates();
      in_sync_->ask_for_missed_set();
    }
    replica_migration_.look_for_orphans();
@@ -133,7 +132,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
  void Dispatcher::on_event(const DataDropped& e) {
    if (self_->is_primary()) return;
    copy_->on_event(e);
-   election_.cancel();
+   election_->cancel();
    if (manual_failover_->is_standing()) manual_failover_->end();
  }
 
@@ -152,8 +151,8 @@ void deliver(const Kind& event, Receivers&... receivers) {
    step_down_->review_probes();
    copy_->review_outdated();
    step_down_->review();
-   elections_.run();
-   reelection_.run();
+   election_->review();
+   reelection_->review();
    presence_.check_presence();
    leftovers_.review();
    copy_->review_root();

@@ -6,6 +6,7 @@
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/decisions/epochs.h"
+#include "node/cluster/election/election.h"
 #include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
@@ -14,7 +15,6 @@
 #include "node/cluster/persisted.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/role_changes.h"
-#include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voters.h"
@@ -43,7 +43,7 @@ Answer NodeRequests::handle(const request::Replicate& r) {
 Answer NodeRequests::handle(const request::Detach&) {
   if (self_->is_primary()) return "OK";
   nodes_->make_primary(*self_);
-  election_.cancel();
+  election_->cancel();
   manual_failover_->end();
   moves_.of_primary = {};
   nodes_->set_shard_id(*self_, step_->rng.node_id());
@@ -62,7 +62,7 @@ Answer NodeRequests::handle(const request::Reset& r) {
   }
   const bool was_replica = self_->is_replica();
   nodes_->make_primary(*self_);
-  election_.cancel();
+  election_->cancel();
   manual_failover_->end();
   for (uint16_t s = 0; s < kSlotCount; ++s) slots_.unassign(Slot(s));
   moves_.migrating.clear();

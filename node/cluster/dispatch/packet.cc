@@ -3,12 +3,10 @@
 
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/decisions/claims.h"
-#include "node/cluster/decisions/election.h"
 #include "node/cluster/decisions/epochs.h"
-#include "node/cluster/decisions/reelection.h"
-#include "node/cluster/decisions/voting.h"
 #include "node/cluster/dispatch/claim_messages.h"
 #include "node/cluster/dispatch/gossip.h"
+#include "node/cluster/election/election.h"
 #include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
@@ -16,6 +14,7 @@
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
+#include "node/cluster/reelection/reelection.h"
 #include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/state/slot_owners.h"
@@ -181,10 +180,10 @@ void Packets::on_event(const MessageReceived& e) {
       failures_->on_fail_message(*sender, std::get<bus::FailBody>(e.message->body).failed);
       break;
     case MessageType::kFailoverAuthRequest:
-      voting_.on_auth_request(*sender, *e.message);
+      election_->on_vote_request(*sender, *e.message);
       break;
     case MessageType::kFailoverAuthAck:
-      elections_.on_auth_ack(*sender, *e.message);
+      election_->on_vote(*sender, *e.message);
       break;
     case MessageType::kManualFailoverStart:
       manual_failover_->on_pause_request(*sender);
@@ -220,7 +219,7 @@ void Packets::close_votes(const Node& sender, const bus::Header& h) {
   if (h.own && h.own->stands) return;
   acceptor_->close_votes(sender.id, h.current_epoch);
   claims_.close_votes(sender.id, h.current_epoch);
-  reelection_.close_votes(sender.id, h.current_epoch);
+  reelection_->close_votes(sender.id, h.current_epoch);
   in_sync_->close_votes(sender.id, h.current_epoch);
 }
 

@@ -2,14 +2,13 @@
 #include <fmt/core.h>
 
 #include "node/cluster/copy/local_copy.h"
-#include "node/cluster/decisions/election.h"
+#include "node/cluster/election/election.h"
 #include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/role_changes.h"
-#include "node/cluster/state/candidacy.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -32,7 +31,7 @@ Answer ManualFailover::handle(const request::Failover& r) {
   if (r.accepts_loss && recovery_->is_awaiting_takeover()) return recovery_->handle(request::AcceptLoss());
   if (self_->is_primary() && r.mode == Mode::kTakeover && voters_->found_list_again()) return "OK";
   if (const auto allowed = check_order(r); !allowed) return std::unexpected(allowed.error());
-  election_.cancel();
+  election_->cancel();
   begin(AwaitingPause{});
   accepts_loss_ = r.accepts_loss && in_sync_->is_left_out();
   switch (r.mode) {
@@ -62,11 +61,11 @@ void ManualFailover::on_primary_shutdown() {
 void ManualFailover::on_takeover_request(bool accepts_loss) {
   if (is_running() && accepts_loss_ == accepts_loss) {
     // The primary serves nothing meanwhile, so the election may take as long as slow disks need.
-    if (is_standing()) until_ = now() + std::max(config_.manual_failover_timeout, election_.deadline());
+    if (is_standing()) until_ = now() + std::max(config_.manual_failover_timeout, election_->deadline());
     return;
   }
   step_->notice(fmt::format("Primary {} lost its data and asks us to take over.", self_->primary->id.view()));
-  election_.cancel();
+  election_->cancel();
   enter(Standing{});
   accepts_loss_ = accepts_loss;
 }
@@ -79,7 +78,7 @@ OrRefusal<void> ManualFailover::check_replica_of(const NodeId& primary) const {
 
 Answer ManualFailover::handle(const request::ElectOnProof& r) {
   if (const auto allowed = check_replica_of(r.node); !allowed) return std::unexpected(allowed.error());
-  if (elections_.stands_for_election()) return "OK";
+  if (election_->may_stand()) return "OK";
   return handle(request::Failover{.mode = request::Failover::Mode::kForce, .accepts_loss = true});
 }
 

@@ -8,7 +8,7 @@
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/dispatch/snapshot.h"
-#include "node/cluster/state/candidacy.h"
+#include "node/cluster/election/election.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -77,7 +77,7 @@ void StateFiles::on_event(const DiskStatus& e) {
       LogLevel::kWarning,
       fmt::format("StateNotSaved: {}. This node serves on. It neither votes nor stands for election until it can save.",
                   e.error));
-  election_.cancel();
+  election_->cancel();
   voters_->abandon_proposal();
 }
 

@@ -3,10 +3,10 @@
 
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/copy/local_copy.h"
+#include "node/cluster/election/election.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/recovery/recovery.h"
-#include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/voters/voters.h"
 
@@ -33,8 +33,7 @@ std::string_view ShardWaits::wait_of_replica() {
   if (primary == nullptr || !primary->owns_slots() || !primary->has(bus::kFlagPfail | bus::kFlagFail)) return {};
   if (!voters_->reaches_quorum()) return "NoMajority";
   if (!primary->failed()) return {};
-  const std::string_view obstacle = election_.last_obstacle() != nullptr ? election_.last_obstacle() : "NotElected";
-  return obstacle.substr(0, obstacle.find(':'));
+  return election_->last_obstacle();
 }
 
 void ShardWaits::review() {

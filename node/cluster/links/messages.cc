@@ -1,10 +1,11 @@
 // Makes the header of each message, and sends the messages.
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/copy/local_copy.h"
+#include "node/cluster/election/election.h"
 #include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/state/candidacy.h"
+#include "node/cluster/reelection/reelection.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voter_list.h"
@@ -17,7 +18,7 @@ bus::OwnHeader Links::make_own_header(const Node* to) const {
                      .in_handshake = to != nullptr && to->in_handshake(),
                      .has_data = slots_.assigned() != 0 || !copy_->non_empty().empty(),
                      .has_databases = copy_->has_other_databases(),
-                     .stands = election_.stands(),
+                     .stands = election_->awaits_votes() || reelection_->is_standing(),
                      .incarnation = step_->incarnation,
                      .knows_all_owners = slots_.assigned() == kSlotCount,
                      .disputes_slots = to != nullptr && membership_->disputes_slots_of(*to)};
@@ -52,8 +53,8 @@ bus::Header Links::make_header(bus::MessageType type, const Node* to) const {
   // Release 0.1.0 ignores `stands`, and may read a candidate's heartbeat after the news of its win. With the epoch from
   // before the election, that release sees that the heartbeat is outdated, and leaves the winner its slots.
   const bool is_heartbeat = type == bus::MessageType::kPing || type == bus::MessageType::kPong;
-  if (election_.awaits_votes() && is_heartbeat && to != nullptr && to->is_guccho() && to->version.lacks_claims()) {
-    h.current_epoch = CurrentEpoch(election_.epoch().value - 1);
+  if (election_->awaits_votes() && is_heartbeat && to != nullptr && to->is_guccho() && to->version.lacks_claims()) {
+    h.current_epoch = CurrentEpoch(election_->epoch().value - 1);
   }
   if (manual_failover_->has_final_offset()) h.message_flags |= bus::kMessagePaused;
   return h;

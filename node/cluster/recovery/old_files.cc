@@ -4,13 +4,13 @@
 
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/copy/local_copy.h"
+#include "node/cluster/election/election.h"
 #include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/ownership.h"
-#include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/service_state.h"
 #include "node/timelines/comparison.h"
 
@@ -123,7 +123,7 @@ void Recovery::resume_forgotten_role(const bus::UpdateBody& told) {
   copy_->inherit_root();
   nodes_->make_primary(*self_);
   ownership_.resume(told);
-  election_.cancel();
+  election_->cancel();
   manual_failover_->end();
   copy_->note_outdated(told.config_epoch);
   on_loaded(

@@ -5,13 +5,13 @@
 
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/copy/local_copy.h"
+#include "node/cluster/election/election.h"
 #include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/shard_moves.h"
-#include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/move_state.h"
 #include "node/cluster/state/service_state.h"
 #include "node/cluster/state/slot_owners.h"
@@ -31,7 +31,7 @@ void RoleChanges::take_over(const std::string& reason) {
     }
   }
 
-  election_.cancel();
+  election_->cancel();
   manual_failover_->end();
   service_.minority_since.reset();  // whoever let us take over knows of no other
   files_->must_save();
@@ -72,7 +72,7 @@ void RoleChanges::follow(const Node& primary, const std::string& reason) {
     nodes_->set_shard_id(*self_, primary.shard_id);
   }
   files_->save_state_file();
-  election_.cancel();
+  election_->cancel();
   manual_failover_->end();
   files_->save_now();
   step_->emit(SetReplicaOf{.primary = primary.id, .reason = reason});

@@ -2,12 +2,11 @@
 #include "node/cluster/step_down/step_down.h"
 
 #include "node/cluster/copy/local_copy.h"
+#include "node/cluster/election/election.h"
 #include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
-#include "node/cluster/queries/copy_age.h"
-#include "node/cluster/queries/siblings.h"
 
 namespace guccho::cluster {
 namespace {
@@ -21,7 +20,7 @@ constexpr int kSteadyTime = 4;
 // A short failure of the files causes no failover.
 void StepDown::plan(Cause cause) {
   if (plan_ || self_->primary == nullptr) return;
-  const uint32_t timeouts = (cause == Cause::kFilesFail ? 1 : 0) + 2 * siblings_.own_rank();
+  const uint32_t timeouts = (cause == Cause::kFilesFail ? 1 : 0) + 2 * election_->own_rank();
   plan_ = {cause, self_->primary->id, now() + config_.node_timeout * timeouts};
 }
 
@@ -41,7 +40,7 @@ bool StepDown::is_fit_to_take_over(Cause cause) const {
       return status.link_up && files_->disk_delay() == Millis(0) &&
              now() >= failures_->resumed_at() + kSteadyTime * config_.node_timeout;
     case Cause::kPortClosed:
-      return copy_->is_loaded() && !status.diverged && !status.full_sync && copy_age_.data_too_old() == nullptr;
+      return copy_->is_loaded() && !status.diverged && !status.full_sync && election_->has_fresh_copy();
   }
   return false;
 }

@@ -2,10 +2,10 @@
 #include <fmt/core.h>
 
 #include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/election/election.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/state/candidacy.h"
 #include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voters.h"
 
@@ -33,7 +33,7 @@ void Voters::adopt(const bus::VoterList& next, MadeBy by) {
   held_since_ = now();
   proposer_ = {};
   // Votes that were given under one version do not count under another.
-  if (election_.has_asked()) election_.cancel();
+  election_->on_new_voter_list();
   acceptor_->forget_candidate();
   files_->must_save_state_file();
   files_->save_nodes_conf();  // It has the epoch that came with the list.

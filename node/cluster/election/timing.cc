@@ -1,0 +1,188 @@
+// When a replica asks for votes, and when it tries again. No safety rule depends on these times.
+//
+// A voter has one vote in an epoch, for all shards together. So failed shards take turns, and within a shard the
+// replica with the best copy goes first.
+#include <fmt/core.h>
+
+#include "node/cluster/copy/local_copy.h"
+#include "node/cluster/election/election.h"
+#include "node/cluster/failover/manual_failover.h"
+#include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/voters/voters.h"
+
+namespace guccho::cluster {
+namespace {
+
+constexpr Millis kMinDeadline{2000};
+constexpr uint32_t kMaxDeadlineDoublings = 3;
+// Redis waits 500 ms and a random 500 ms so that FAIL can spread, and a second for each better sibling.
+constexpr Millis kRedisDelay{500};
+constexpr Millis kRedisSiblingTurn{1000};
+// Between Guccho nodes, FAIL travels ahead of the request. The best replica only waits for its siblings' offsets.
+constexpr Millis kMinFirstDelay{5};
+constexpr Millis kMaxFirstDelay{50};
+constexpr Millis kFirstJitter{5};
+// A sibling's turn must cover the write of its epoch, which can take 100 ms on a busy disk.
+constexpr Millis kMinSiblingTurn{200};
+constexpr Millis kMaxSiblingTurn{1000};
+constexpr int kRoundTripsPerTurn = 20;
+constexpr Millis kShardTurn{100};
+constexpr uint32_t kOverlappingElections = 8;
+// On a voter list, two candidates may each have voted for themselves. An early retry is harmless there.
+constexpr Millis kListRetry{500};
+constexpr Millis kRetryJitter{20};
+constexpr uint32_t kMaxJitterDoublings = 7;
+constexpr Millis kOutrunAfter{200};
+
+bool awaits_election(const Node& primary) {
+  const auto may_stand = [](const Node* r) { return !r->has(kUnreachable | bus::kFlagNoFailover); };
+  return primary.has(kUnreachable) && is_slot_owner(primary) && std::ranges::any_of(primary.replicas, may_stand);
+}
+
+}  // namespace
+
+// An election waits for four writes in turn: the candidate's, two of each voter, and the winner's.
+Millis Election::disk_time() const {
+  return 4 * files_->disk_delay();
+}
+
+// The deadline doubles with each timeout, so an election also ends if only the voters' disks are slow.
+Millis Election::deadline() const {
+  return std::max({config_.node_timeout * 2, kMinDeadline, 2 * disk_time()}) *
+         (1 << std::min(timeouts_, kMaxDeadlineDoublings));
+}
+
+Millis Election::time_for_sibling() const {
+  if (!std::ranges::all_of(electable_siblings(), &Node::is_guccho)) return kRedisSiblingTurn;
+  return std::clamp(std::chrono::ceil<Millis>(failures_->round_trip() * kRoundTripsPerTurn), kMinSiblingTurn,
+                    kMaxSiblingTurn) +
+         disk_time();
+}
+
+Millis Election::time_for_shards(uint32_t shards) const {
+  return (kShardTurn + disk_time()) * shards;
+}
+
+// Shards go in the order of their primaries' IDs. On the flat bus, a shard's turn ends as soon as it has asked for
+// votes. The voters then still get the requests in the order of their epochs.
+uint32_t Election::count_shards_ahead() const {
+  const auto has_just_asked = [&](const Node* r) { return peers_[*r].stood_at > now() - kShardTurn; };
+  uint32_t ahead = 0;
+  uint32_t asking = 0;
+  for (const Node* n : *nodes_) {
+    if (n == self_->primary) break;
+    if (!awaits_election(*n)) continue;
+    ++ahead;
+    asking += gossip_->is_flat() && std::ranges::any_of(n->replicas, has_just_asked) ? 1 : 0;
+  }
+  return ahead - std::min(asking, kOverlappingElections);
+}
+
+// Returns the replicas of the failed shards whose turns follow this shard's.
+std::vector<const Node*> Election::next_candidates() const {
+  std::vector<const Node*> candidates;
+  uint32_t shards = 0;
+  for (const Node* n : *nodes_) {
+    if (!awaits_election(*n) || n->id <= self_->primary->id) continue;
+    candidates.insert(candidates.end(), n->replicas.begin(), n->replicas.end());
+    if (++shards == kOverlappingElections) break;
+  }
+  return candidates;
+}
+
+Millis Election::draw_delay(uint32_t rank) {
+  const std::vector<const Node*> siblings = electable_siblings();
+  // A Redis voter is asked only once, so the FAIL must reach it before the request does.
+  const bool meets_redis =
+      std::ranges::any_of(siblings, [](const Node* r) { return !r->is_guccho() && !r->failed(); }) ||
+      std::ranges::any_of(*nodes_,
+                          [&](const Node* n) { return voters_->is_voter(*n) && n->is_redis() && !n->failed(); });
+  if (meets_redis) return kRedisDelay + step_->jitter(kRedisDelay) + time_for_sibling() * rank;
+  if (std::ranges::all_of(siblings, [](const Node* r) { return r->has(kUnreachable); })) return Millis(0);
+  const Millis first =
+      std::clamp(std::chrono::ceil<Millis>(failures_->round_trip() * 2), kMinFirstDelay, kMaxFirstDelay);
+  return first + step_->jitter(kFirstJitter) + time_for_sibling() * rank;
+}
+
+// A voter keeps to one sibling for two node timeouts. Two siblings that both retried could keep the voters divided.
+Millis Election::draw_retry_delay() {
+  if (failed_attempts_ == 0) return Millis(0);
+  const Millis pause = 2 * deadline();
+  const auto stands_first = [&](const Node* r) {
+    return goes_first(*r) && !r->has(kUnreachable) && peers_[*r].stood_at > now() - pause;
+  };
+  if (std::ranges::any_of(electable_siblings(), stands_first)) return pause;
+  return step_->jitter(kRetryJitter * (1 << std::min(failed_attempts_ - 1, kMaxJitterDoublings)) + disk_time());
+}
+
+// Another shard's election or a move has taken this epoch or a later one. A Redis voter would refuse an early retry.
+bool Election::is_outrun(const Collecting& attempt) const {
+  const auto has_taken_it = [&](const Node* n) {
+    return is_slot_owner(*n) && n->config_epoch.value >= attempt.epoch.value;
+  };
+  const auto is_redis_voter = [&](const Node* n) { return voters_->is_voter(*n) && n->is_redis(); };
+  return now() - attempt.turn.start() >= kOutrunAfter && std::ranges::any_of(*nodes_, has_taken_it) &&
+         std::ranges::none_of(*nodes_, is_redis_voter);
+}
+
+void Election::end_failed_attempt(const Turn& turn) {
+  const auto* attempt = std::get_if<Collecting>(&state_);
+  const Micros age = now() - turn.start();
+  // Older voters refuse in silence, so beside them only the time shows that an attempt has failed.
+  if (std::ranges::any_of(*nodes_, [&](const Node* n) {
+        return n->version.lacks_healing() && voters_->is_voter(*n) && !n->failed();
+      })) {
+    const Millis retry = voters_->votes_by_list() ? kListRetry + time_for_sibling() * (1 + turn.rank) : 2 * deadline();
+    if (age > retry || (attempt != nullptr && is_outrun(*attempt))) cancel();
+    return;
+  }
+  const bool has_timed_out = age > deadline();
+  if (!has_timed_out && (attempt == nullptr || !attempt->votes.is_split())) return;
+  has_timed_out ? void(++timeouts_) : step_->mark(Mark::kSplitVote);
+  ++failed_attempts_;
+  state_ = Idle{};
+}
+
+void Election::begin_attempt(bool is_forced) {
+  const uint32_t rank = is_forced ? 0 : own_rank();
+  const Millis delay = is_forced ? Millis(0) : draw_delay(rank);
+  Turn& turn = state_.emplace<Waiting>(Turn{.among_siblings = now() + delay + draw_retry_delay(), .rank = rank}).turn;
+  if (is_forced) return;
+  turn.shards_ahead = count_shards_ahead();
+  turn.among_shards = turn.among_siblings + time_for_shards(turn.shards_ahead);
+  if (turn.start() == now()) return;
+  step_->notice(fmt::format("Start of election delayed by {} ms: this replica has rank {} at offset {}.",
+                            std::chrono::ceil<Millis>(turn.start() - now()).count(), rank,
+                            copy_->replication().offset.value));
+  // The siblings need this replica's offset to know their own rank.
+  for (const Node* sibling : electable_siblings()) {
+    if (links_->is_open(*sibling)) gossip_->send(*sibling, bus::MessageType::kPong);
+  }
+}
+
+void Election::update_turn(Turn& turn) {
+  if (const uint32_t rank = own_rank(); rank > turn.rank) {
+    const Millis added = time_for_sibling() * (rank - std::exchange(turn.rank, rank));
+    turn.among_siblings += added;
+    turn.among_shards += added;
+    step_->notice(fmt::format("This replica's rank is {} now, so it waits {} ms longer.", rank, added.count()));
+  }
+  if (const uint32_t ahead = count_shards_ahead(); ahead < turn.shards_ahead) {
+    turn.shards_ahead = ahead;
+    turn.among_shards =
+        std::min<Instant>(turn.start(), now() + time_for_shards(ahead) + time_for_sibling() * turn.rank);
+  }
+}
+
+// Ends an attempt that has failed. Afterwards the replica is Waiting or Collecting.
+void Election::schedule() {
+  const bool is_forced = manual_failover_->forces_election();
+  if (turn() != nullptr) end_failed_attempt(*turn());
+  if (turn() == nullptr || (is_forced && failed_attempts_ == 0 && turn()->start() > now())) begin_attempt(is_forced);
+  if (auto* waiting = std::get_if<Waiting>(&state_); waiting != nullptr && !is_forced) update_turn(waiting->turn);
+}
+
+}  // namespace guccho::cluster

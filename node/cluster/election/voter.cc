@@ -1,0 +1,98 @@
+// When a voter gives its vote. The acceptor then checks the request against this voter's earlier promises.
+#include <fmt/core.h>
+
+#include "node/cluster/copy/local_copy.h"
+#include "node/cluster/election/election.h"
+#include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/voters/voters.h"
+
+namespace guccho::cluster {
+
+// Two majorities meet only if they count the same voters. A Redis candidate always counts the slot owners.
+bool Election::shares_voters_with(const bus::Header& request) const {
+  if (voters_->is_unsure()) return false;
+  if (!voters_->votes_by_list()) return is_slot_owner(*self_);
+  return request.own && !voters_->accepted_small_list() && voters_->is_voter(*self_) &&
+         voters_->names_our_list(*request.own);
+}
+
+Status Election::check_request(const Node& candidate, const bus::Header& request) const {
+  if (!files_->can_save()) return fail("StateNotSaved: " + files_->error());
+  if (candidate.is_primary()) return fail("it is a master node");
+  if (candidate.primary == nullptr) return fail("I don't know its master");
+  const Node& primary = *candidate.primary;
+  if (!primary.failed() && (request.message_flags & bus::kMessageForceAck) == 0) return fail("its master is up");
+  if (request.own && !voters_->may_elect_for(primary, request.own->electorate_tag))
+    return fail("its master counts by another voter list");
+  if (request.own &&
+      failures_->has_served_within(primary, candidate, std::chrono::seconds(request.own->needed_silence_s))) {
+    return fail("its master has served without it for longer than cluster-replica-validity-factor allows");
+  }
+  // A voter waits for the result of its last vote in a shard. The same Guccho candidate may ask again, since it has
+  // lost.
+  const Peer& shard = peers_[primary];
+  const Micros left = shard.voted_at ? *shard.voted_at + 2 * config_.node_timeout - now() : Micros(0);
+  if (left > Micros(0) && (shard.voted_for != candidate.id || !candidate.is_guccho())) {
+    return fail(
+        fmt::format("an earlier vote in its shard holds for another {} ms", std::chrono::ceil<Millis>(left).count()));
+  }
+  return {};
+}
+
+void Election::log_refusal(const Node& candidate, const bus::Header& request, std::string_view why) {
+  const std::pair refused(candidate.id, request.current_epoch);
+  step_->log(std::exchange(last_refused_, refused) == refused ? LogLevel::kDebug : LogLevel::kNotice,
+             fmt::format("Failover auth denied to {}: {}", candidate.id.view(), why));
+}
+
+// The candidate hears of a refusal if it should try another epoch, or if this voter's ledger has news for it.
+void Election::refuse_vote(const Node& candidate, const bus::Header& request, const bus::Standing& standing,
+                           std::string_view why) {
+  log_refusal(candidate, request, why);
+  const bool is_taken =
+      request.current_epoch < acceptor_->current_epoch() || request.current_epoch <= acceptor_->last_vote();
+  if (is_taken && candidate.version.knows_healing()) {
+    links_->send_claim(candidate, bus::ClaimBody::Step::kEpochTaken,
+                       {.epoch = ConfigEpoch(request.current_epoch.value)});
+  } else if (candidate.primary != nullptr && (candidate.primary->config_epoch > request.config_epoch ||
+                                              !acceptor_->may_be_elected(candidate, standing))) {
+    links_->send_claim(candidate, bus::ClaimBody::Step::kNews);
+  }
+}
+
+void Election::send_vote(const Node& candidate) {
+  bus::Message m{links_->make_header(bus::MessageType::kFailoverAuthAck, &candidate), bus::EmptyBody()};
+  m.header.current_epoch = acceptor_->last_vote();
+  if (candidate.version.knows_claims())
+    m.body = bus::ClaimBody{.ledger = acceptor_->ledger(), .witness = copy_->witness_for(candidate)};
+  links_->send(candidate, std::move(m));
+}
+
+void Election::on_vote_request(const Node& candidate, const bus::Message& m) {
+  const bus::Header& request = m.header;
+  const auto* body = std::get_if<bus::ClaimBody>(&m.body);
+  const bus::Standing standing = body != nullptr ? body->standing : bus::Standing();
+  peers_[candidate].stood_at = now();
+  if (body != nullptr) acceptor_->learn_in_sync_sets(body->ledger);
+  if (!shares_voters_with(request)) {
+    if (voters_->is_voter(*self_))
+      log_refusal(candidate, request, "it counts by other voters, or ours are not certain");
+    return;
+  }
+  // The first answer may have been lost.
+  if (acceptor_->has_voted_for(candidate.id, request.current_epoch) && files_->can_save()) return send_vote(candidate);
+  if (const Status allowed = check_request(candidate, request); !allowed)
+    return refuse_vote(candidate, request, standing, allowed.error().text);
+  if (const auto objection = acceptor_->agree(Proposal::of_vote(candidate, request, standing)))
+    return refuse_vote(candidate, request, standing, objection->text);
+  peers_[*candidate.primary].voted_at = now();
+  peers_[*candidate.primary].voted_for = candidate.id;
+  step_->notice(
+      fmt::format("Failover auth granted to {} for epoch {}", candidate.id.view(), acceptor_->current_epoch().value));
+  step_->count("guccho_cluster_votes_total");
+  send_vote(candidate);
+}
+
+}  // namespace guccho::cluster

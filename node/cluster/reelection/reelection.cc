@@ -1,0 +1,162 @@
+// A voter that has re-elected the primary confirms no in-sync set and no claim of the silent candidate afterwards. A
+// voter that has already confirmed one knows the winner, and refuses the re-election.
+#include "node/cluster/reelection/reelection.h"
+
+#include <fmt/core.h>
+
+#include "node/cluster/copy/local_copy.h"
+#include "node/cluster/election/election.h"
+#include "node/cluster/failover/manual_failover.h"
+#include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/queries/move_checks.h"
+#include "node/cluster/recovery/recovery.h"
+#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/voters/voters.h"
+
+namespace guccho::cluster {
+namespace {
+
+constexpr Millis kAskForReelectionAgain{200};
+
+}
+
+bool Reelection::is_for_failed_rival(const bus::OpenVote& vote, const Node& primary) const {
+  const Node* candidate = nodes_->find(vote.candidate);
+  return candidate != nullptr && candidate->failed() && acceptor_->is_against(vote, primary);
+}
+
+// A candidate that answers will tell its outcome itself.
+bool Reelection::has_live_rival(const Node& primary) const {
+  if (election_->awaits_votes() && self_->shard_id == primary.shard_id) return true;
+  return std::ranges::any_of(acceptor_->votes(), [&](const bus::OpenVote& vote) {
+    const Node* candidate = nodes_->find(vote.candidate);
+    return candidate != nullptr && links_->is_reachable(*candidate) && acceptor_->is_against(vote, primary);
+  });
+}
+
+bool Reelection::is_needed() const {
+  if (!is_slot_owner(*self_) || !copy_->is_loaded() || recovery_->is_awaiting_takeover() || !files_->can_save())
+    return false;
+  const auto has_failed = [&](const bus::OpenVote& vote) { return is_for_failed_rival(vote, *self_); };
+  const bool has_failed_rival =
+      std::ranges::any_of(acceptor_->votes(), has_failed) || (rival_during_move_ && has_failed(*rival_during_move_));
+  return has_failed_rival && !has_live_rival(*self_) && !voters_->no_automatic_failover();
+}
+
+// The new epoch ends a move from or to this primary. So half of the voters must have voted without holding the move's
+// claim, which proves that the claim was never decided. This node counts too, since a successor would not hold it
+// either.
+bool Reelection::rules_out_claim(const Collecting& attempt) const {
+  std::vector<NodeId> others(attempt.votes.accepted().begin(), attempt.votes.accepted().end());
+  std::erase_if(others, [&](const NodeId& id) { return attempt.claim_holders.contains(id); });
+  Tally without_claim = attempt.votes.count(others, false);
+  if (acceptor_->claim_about(self_->id) == nullptr && !voters_->is_unsure()) without_claim.add(*self_);
+  return without_claim.prevents_majority();
+}
+
+void Reelection::stand() {
+  const CurrentEpoch epoch = acceptor_->begin_epoch();
+  acceptor_->vote_for_self();
+  files_->save_now();
+  step_->notice(
+      fmt::format("A candidate for this shard has failed. This primary stands again, in epoch {}.", epoch.value));
+  const bus::Claim claim{.from = self_->id,
+                         .to = self_->id,
+                         .epoch = ConfigEpoch(epoch.value),
+                         .kept_epoch = self_->config_epoch,
+                         .kept = slots_.of(*self_)->ranges()};
+  state_ = Collecting{Round(*this, claim, now()), now()};
+}
+
+// Each attempt costs every voter a write. On slow disks, the elections of other shards need time in between.
+void Reelection::try_later(Millis least_pause) {
+  state_ = Idle{now() + least_pause + step_->jitter(config_.node_timeout + 16 * files_->disk_delay())};
+}
+
+void Reelection::win(const Round& votes) {
+  step_->mark(move_checks_.is_moving() ? Mark::kReelectedBesideMove : Mark::kReelected);
+  acceptor_->inherit_promises(votes.told());
+  nodes_->set_config_epoch(*self_, votes.subject().epoch);
+  state_ = Idle{};
+  in_sync_->on_reelection();
+  files_->must_save();
+  step_->notice(fmt::format("This primary was elected again, in epoch {}.", self_->config_epoch.value));
+  manual_failover_->end();
+  gossip_->broadcast_pong();
+}
+
+void Reelection::review() {
+  if (!is_needed() ||
+      (is_standing() && std::get<Collecting>(state_).votes.subject().kept_epoch != self_->config_epoch)) {
+    if (is_standing()) state_ = Idle{};
+    return;
+  }
+  if (!is_standing() && now() >= std::get<Idle>(state_).not_before) stand();
+  if (!is_standing()) return;
+  auto& attempt = std::get<Collecting>(state_);
+  if (attempt.votes.is_won(true) && (!move_checks_.is_moving() || rules_out_claim(attempt))) return win(attempt.votes);
+  if (move_checks_.is_moving() && now() - attempt.since > election_->deadline())
+    return try_later(2 * config_.node_timeout);
+  if (now() < attempt.votes.ask_at()) return;
+  attempt.votes.ask_again_at(now() + failures_->repeat_period(kAskForReelectionAgain));
+  for (const Node* n : *nodes_) {
+    if (voters_->is_voter(*n) && n->version.knows_healing())
+      links_->send_claim(*n, bus::ClaimBody::Step::kAskReelection, attempt.votes.subject());
+  }
+}
+
+void Reelection::learn_of_failed_candidates(const bus::Ledger& ledger) {
+  for (const bus::OpenVote& vote : ledger.votes) {
+    if (!is_slot_owner(*self_) || !is_for_failed_rival(vote, *self_)) continue;
+    // A stored vote would keep this node from accepting the move's claim, which the other voters may still decide.
+    move_checks_.is_moving() ? void(rival_during_move_ = vote) : acceptor_->remember_vote(vote);
+  }
+}
+
+void Reelection::on_answer(const Node& voter, const bus::Message& m) {
+  const auto& body = std::get<bus::ClaimBody>(m.body);
+  auto* attempt = std::get_if<Collecting>(&state_);
+  if (attempt == nullptr || attempt->votes.subject() != body.claim) return;
+  if (body.step != bus::ClaimBody::Step::kReelected) {
+    if (!attempt->votes.has_accepted(voter.id)) try_later(Millis(0));
+    return;
+  }
+  const auto is_about_self = [&](const bus::Claim& claim) { return claim.from == self_->id || claim.to == self_->id; };
+  attempt->claim_holders.erase(voter.id);
+  if (std::ranges::any_of(body.ledger.claims, is_about_self)) attempt->claim_holders.insert(voter.id);
+  if (!move_checks_.is_moving()) acceptor_->inherit_promises(body.ledger);
+  attempt->votes.note_answer(voter, m);
+}
+
+void Reelection::close_votes(const NodeId& candidate, CurrentEpoch epoch) {
+  if (is_standing()) std::get<Collecting>(state_).votes.close_votes(candidate, epoch);
+}
+
+void Reelection::tell_of_failed_candidates() {
+  for (const bus::OpenVote& vote : acceptor_->votes()) {
+    for (const Node* n : *nodes_) {
+      if (is_slot_owner(*n) && n->version.knows_healing() && is_for_failed_rival(vote, *n))
+        links_->send_claim(*n, bus::ClaimBody::Step::kNews);
+    }
+  }
+}
+
+bus::ClaimBody::Step Reelection::judge(const Node& primary, const bus::Claim& claim) {
+  using enum bus::ClaimBody::Step;
+  if (!files_->can_save() || !voters_->is_voter(*self_) || voters_->is_unsure() || voters_->accepted_small_list())
+    return kNews;
+  if (claim.to != primary.id || has_live_rival(primary)) return kNews;
+  const std::optional<Objection> objection = acceptor_->agree(Proposal::of_reelection(primary, claim));
+  if (!objection) return kReelected;
+  return objection->obstacle == Obstacle::kSpentEpoch ? kEpochTaken : kNews;
+}
+
+void Reelection::on_request(const Node& primary, const bus::Claim& claim) {
+  links_->send_claim(primary, judge(primary, claim), claim);
+}
+
+}  // namespace guccho::cluster
