@@ -14,13 +14,9 @@ namespace guccho::cluster {
 
 struct Core;
 class Acceptor;
-class Arrivals;
 class Availability;
 class ClaimMessages;
-class Claims;
 class Election;
-class EpochGrants;
-class Failovers;
 class FailureDetector;
 class Gossip;
 class GossipIntake;
@@ -31,10 +27,7 @@ class Links;
 class LocalCopy;
 class ManualFailover;
 class Membership;
-class MoveChecks;
-class MoveNews;
 class NodeRequests;
-class Ownership;
 class Packets;
 class Presence;
 class Recovery;
@@ -44,16 +37,13 @@ class Reports;
 class Requests;
 class RoleChanges;
 class ShardWaits;
-class SlotOwners;
-class SlotRequests;
+class SlotMoves;
+class SlotOwnership;
 class Snapshots;
 class StateFiles;
 class StepCheck;
 class StepDown;
 class Voters;
-class WholeSlotMoves;
-struct MoveState;
-struct OwnRecords;
 struct ServiceState;
 
 struct Context {
@@ -80,22 +70,16 @@ struct Context {
   Pointer<Reelection> reelection_;
   Pointer<ManualFailover> manual_failover_;
   Pointer<StepDown> step_down_;
+  Pointer<SlotOwnership> slots_;
+  Pointer<SlotMoves> moves_;
+  Pointer<Leftovers> leftovers_;
   Pointer<InSyncReplicas> in_sync_;
   Pointer<LocalCopy> copy_;
   Pointer<Recovery> recovery_;
 
   // No protocol owns these parts and rules yet.
-  MoveChecks& move_checks_;
-  Leftovers& leftovers_;
-  MoveNews& move_news_;
   RoleChanges& roles_;
-  WholeSlotMoves& whole_slots_;
-  Arrivals& arrivals_;
-  Ownership& ownership_;
   ReplicaMigration& replica_migration_;
-  Claims& claims_;
-  EpochGrants& epochs_;
-  Failovers& failovers_;
   Presence& presence_;
   Availability& availability_;
   ShardWaits& shard_waits_;
@@ -104,13 +88,9 @@ struct Context {
   Packets& packets_;
   Reports& reports_;
   NodeRequests& node_requests_;
-  SlotRequests& slot_requests_;
   Requests& requests_;
   Snapshots& snapshots_;
   StepCheck& step_check_;
-  SlotOwners& slots_;
-  OwnRecords& own_;
-  MoveState& moves_;
   ServiceState& service_;
 };
 

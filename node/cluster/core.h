@@ -3,9 +3,6 @@
 
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/copy/local_copy.h"
-#include "node/cluster/decisions/claims.h"
-#include "node/cluster/decisions/epochs.h"
-#include "node/cluster/decisions/failovers.h"
 #include "node/cluster/dispatch/claim_messages.h"
 #include "node/cluster/dispatch/dispatcher.h"
 #include "node/cluster/dispatch/gossip.h"
@@ -13,7 +10,6 @@
 #include "node/cluster/dispatch/packet.h"
 #include "node/cluster/dispatch/reports.h"
 #include "node/cluster/dispatch/requests.h"
-#include "node/cluster/dispatch/slot_requests.h"
 #include "node/cluster/dispatch/snapshot.h"
 #include "node/cluster/dispatch/step_check.h"
 #include "node/cluster/election/election.h"
@@ -26,18 +22,15 @@
 #include "node/cluster/health/state.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/incarnations/incarnations.h"
+#include "node/cluster/leftovers/leftovers.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/queries/move_checks.h"
+#include "node/cluster/moves/slot_moves.h"
+#include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/reelection/reelection.h"
-#include "node/cluster/roles/arrival.h"
-#include "node/cluster/roles/leftovers.h"
-#include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/replica_migration.h"
 #include "node/cluster/roles/role_changes.h"
-#include "node/cluster/roles/shard_moves.h"
-#include "node/cluster/roles/whole_slots.h"
 #include "node/cluster/state/core_state.h"
 #include "node/cluster/step_down/step_down.h"
 #include "node/cluster/voters/voters.h"
@@ -59,20 +52,14 @@ struct Core : CoreState {
   Reelection reelection{*this};
   ManualFailover manual_failover{*this};
   StepDown step_down{*this};
+  SlotOwnership slots{*this};
+  SlotMoves moves{*this};
+  Leftovers leftovers{*this};
   InSyncReplicas in_sync{*this};
   LocalCopy copy{*this};
   Recovery recovery{*this};
-  MoveChecks move_checks{*this};
-  Leftovers leftovers{*this};
-  MoveNews move_news{*this};
   RoleChanges roles{*this};
-  WholeSlotMoves whole_slots{*this};
-  Arrivals arrivals{*this};
-  Ownership ownership{*this};
   ReplicaMigration replica_migration{*this};
-  Claims claims{*this};
-  EpochGrants epochs{*this};
-  Failovers failovers{*this};
   Presence presence{*this};
   Availability availability{*this};
   ShardWaits shard_waits{*this};
@@ -81,7 +68,6 @@ struct Core : CoreState {
   Packets packets{*this};
   Reports reports{*this};
   NodeRequests node_requests{*this};
-  SlotRequests slot_requests{*this};
   Requests requests{*this};
   Snapshots snapshots{*this};
   StepCheck step_check{*this};

@@ -3,7 +3,7 @@
 
 #include "node/cluster/acceptor/conflicts.h"
 #include "node/cluster/files/state_files.h"
-#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/ownership/slot_ownership.h"
 
 namespace guccho::cluster {
 
@@ -147,7 +147,7 @@ void Acceptor::reset(bool is_hard) {
 bus::Ledger Acceptor::ledger() const {
   bus::Ledger ledger{.owners = {}, .claims = claims_, .votes = votes_, .rosters = sets_.all()};
   for (const Node* n : *nodes_) {
-    if (is_slot_owner(*n)) ledger.owners.push_back({n->config_epoch, n->id, slots_.claimed_by(*n)});
+    if (is_slot_owner(*n)) ledger.owners.push_back({n->config_epoch, n->id, slots_->claimed_by(*n)});
   }
   // The receiver must see a slot pass to its new owner before the old owner takes a greater epoch.
   std::ranges::stable_sort(ledger.owners, {}, &bus::UpdateBody::config_epoch);

@@ -3,7 +3,7 @@
 
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/election/election.h"
-#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/ownership/slot_ownership.h"
 
 namespace guccho::cluster {
 namespace {
@@ -60,7 +60,7 @@ std::optional<std::string> Acceptor::find_newer_owner(const Proposal& proposal) 
   std::optional<std::string> newer;
   if (request.slots == nullptr) return newer;
   request.slots->for_each([&](Slot s) {
-    const Node* owner = slots_.owner(s);
+    const Node* owner = slots_->owner(s);
     if (newer || owner == nullptr || owner->config_epoch <= request.config_epoch) return;
     newer = fmt::format("slot {} epoch ({}) > reqEpoch ({})", s.value, owner->config_epoch.value,
                         request.config_epoch.value);
@@ -148,14 +148,14 @@ bool Acceptor::is_against(const bus::OpenVote& vote, const Node& primary) const 
 bool Acceptor::is_open(const bus::Claim& claim) const {
   const Node* from = nodes_->find(claim.from);
   if (from == nullptr || !nodes_->contains(claim.to) || claim.moved.empty()) return false;
-  return from->is_primary() && from->config_epoch < claim.epoch && slots_.owns_all(*from, SlotSet::of(claim.moved));
+  return from->is_primary() && from->config_epoch < claim.epoch && slots_->owns_all(*from, SlotSet::of(claim.moved));
 }
 
 // All slots of a claim pass at once. So the others may have passed too, and have left the target's shard since.
 bool Acceptor::is_partly_lost(const bus::Claim& claim) const {
   const Node* from = nodes_->find(claim.from);
   if (from == nullptr || !nodes_->contains(claim.to) || from->config_epoch >= claim.epoch) return false;
-  const auto owned = slots_.of(*from);
+  const auto owned = slots_->of(*from);
   return owned && owned->intersects(SlotSet::of(claim.moved)) && !is_open(claim);
 }
 
@@ -163,10 +163,10 @@ bool Acceptor::is_partly_lost(const bus::Claim& claim) const {
 bool Acceptor::is_replaced(const Node& to, const bus::Claim& claim) const {
   bool replaced = !to.is_primary() || to.config_epoch >= claim.epoch;
   SlotSet lost = SlotSet::of(claim.kept);
-  if (const auto owned = slots_.of(to)) lost -= *owned;
+  if (const auto owned = slots_->of(to)) lost -= *owned;
   lost.for_each([&](Slot s) {
-    const Node* owner = slots_.owner(s);
-    replaced |= owner != nullptr && owner->config_epoch > claim.kept_epoch && !slots_.is_unclaimed(s);
+    const Node* owner = slots_->owner(s);
+    replaced |= owner != nullptr && owner->config_epoch > claim.kept_epoch && !slots_->is_unclaimed(s);
   });
   if (replaced || !claim.kept.empty() || to.shard_id.is_null()) return replaced;
   // The successor of a primary without slots takes none from it.

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -62,17 +61,11 @@ struct Node {
   Instant told_at{};
 
   // --- No protocol owns these yet. ---
-  mutable ConfigEpoch slots_epoch;
-  mutable std::shared_ptr<const SlotSet> slots;
-  mutable bool slots_stale = false;
-  mutable std::string slot_text;
-  mutable bool slot_text_stale = false;
   mutable uint64_t pings_sent = 0;
   mutable uint64_t pongs_received = 0;
   mutable uint64_t asked_ping = 0;
   mutable CurrentEpoch epoch_answered;
   mutable std::optional<Instant> orphaned_since;
-  mutable bool knows_our_slots = true;
   mutable NodeIndex view_index = kNoNode;
 
   bool has(uint16_t flag) const { return (flags & flag) != 0; }

@@ -6,7 +6,7 @@
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/queries/move_checks.h"
+#include "node/cluster/moves/slot_moves.h"
 #include "node/cluster/recovery/recovery.h"
 
 namespace guccho::cluster {
@@ -89,7 +89,7 @@ bus::HistoryInfo LocalCopy::history_info_for(const Node& receiver) const {
           .is_loading = !is_loaded_,
           .has_complete_files = recovery_->has_outdated_complete_files(),
           .root = recovery_->has_settled_data() ? root_of(*self_) : bus::ShardRoot(),
-          .move_target = short_name(move_checks_.target_of_move()),
+          .move_target = short_name(moves_->target_of_move()),
           .receivers_primary = short_name(primary.id),
           .receivers_root = root_of(primary)};
 }

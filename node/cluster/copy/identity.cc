@@ -2,8 +2,8 @@
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
-#include "node/cluster/queries/move_checks.h"
-#include "node/cluster/state/move_state.h"
+#include "node/cluster/leftovers/leftovers.h"
+#include "node/cluster/moves/slot_moves.h"
 #include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
@@ -29,7 +29,7 @@ void LocalCopy::store(OwnState& state) const {
   state.outdated = outdated_until_;
   state.released_root = released_root_;
   state.loss = loss_;
-  state.roots.clear();
+
   for (const Node* n : *nodes_) {
     if (root_of(*n).name != TimelineName() && must_store_root(*n)) state.roots.emplace_back(n->id, root_of(*n));
   }
@@ -160,14 +160,14 @@ bool LocalCopy::leaves_emptied_shard(const Node& primary) const {
 void LocalCopy::forget_empty_copy(const Node& primary) {
   if (held_.source == primary.id || (!primary.shard_id.is_null() && primary.shard_id == self_->shard_id)) return;
   SlotSet kept = non_empty_;
-  kept -= moves_.remains;
+  kept -= leftovers_->remains();
   if (!kept.empty() && !leaves_emptied_shard(primary)) return;
   hold({});
   is_partial_ = false;
 }
 
 void LocalCopy::before_following(const Node& primary) {
-  if (move_checks_.has_moved_shard_to(primary)) {
+  if (moves_->has_moved_shard_to(primary)) {
     // A replica has no history during a full sync, and will then have its old primary's root.
     released_root_ =
         replication_.full_sync && !history_.is_known() ? root_of(self_->shard_primary()).name : history_.root;

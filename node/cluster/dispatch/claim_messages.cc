@@ -2,13 +2,11 @@
 #include "node/cluster/dispatch/claim_messages.h"
 
 #include "node/cluster/acceptor/acceptor.h"
-#include "node/cluster/decisions/claims.h"
-#include "node/cluster/decisions/epochs.h"
 #include "node/cluster/election/election.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
+#include "node/cluster/moves/slot_moves.h"
+#include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/reelection/reelection.h"
-#include "node/cluster/roles/arrival.h"
-#include "node/cluster/roles/ownership.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -21,7 +19,7 @@ using Step = bus::ClaimBody::Step;
 void ClaimMessages::on_claim_message(const Node& sender, const bus::Message& m) {
   const auto& body = std::get<bus::ClaimBody>(m.body);
   const bool was_owner = is_slot_owner(*self_);
-  ownership_.learn_owners(body.ledger);
+  slots_->learn_owners(body.ledger);
   const bool became_voter = !was_owner && is_slot_owner(*self_) && voters_->votes_by_primaries();
   if (body.step == Step::kPromises || became_voter) acceptor_->inherit_promises(body.ledger);
   switch (body.step) {
@@ -39,18 +37,18 @@ void ClaimMessages::on_claim_message(const Node& sender, const bus::Message& m) 
     case Step::kAskPromises:
       return voters_->on_promises_request(sender);
     case Step::kAsk:
-      return claims_.on_claim_request(sender, body.claim);
+      return moves_->on_claim_request(sender, body.claim);
     case Step::kAccepted:
     case Step::kRefused:
-      return claims_.on_claim_answer(sender, m);
+      return moves_->on_claim_answer(sender, m);
     case Step::kAskEpoch:
-      return epochs_.on_epoch_request(sender, body.claim);
+      return slots_->on_epoch_request(sender, body.claim);
     case Step::kGranted:
-      return epochs_.on_epoch_granted(sender, m);
+      return slots_->on_epoch_granted(sender, m);
     case Step::kQuery:
-      return arrivals_.on_arrival_query(sender, body.claim);
+      return moves_->on_arrival_query(sender, body.claim);
     case Step::kIdle:
-      return arrivals_.on_source_idle(sender, body.claim);
+      return moves_->on_source_idle(sender, body.claim);
     case Step::kAskRoster:
       return in_sync_->on_request(sender);
     case Step::kRosterStored:

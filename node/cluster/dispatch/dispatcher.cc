@@ -3,8 +3,6 @@
 
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/copy/local_copy.h"
-#include "node/cluster/decisions/claims.h"
-#include "node/cluster/decisions/failovers.h"
 #include "node/cluster/dispatch/packet.h"
 #include "node/cluster/dispatch/reports.h"
 #include "node/cluster/dispatch/requests.h"
@@ -20,16 +18,14 @@
 #include "node/cluster/health/state.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/incarnations/incarnations.h"
+#include "node/cluster/leftovers/leftovers.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
+#include "node/cluster/moves/slot_moves.h"
+#include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/reelection/reelection.h"
-#include "node/cluster/roles/arrival.h"
-#include "node/cluster/roles/leftovers.h"
-#include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/replica_migration.h"
-#include "node/cluster/roles/shard_moves.h"
-#include "node/cluster/state/move_state.h"
 #include "node/cluster/step_down/step_down.h"
 #include "node/cluster/voters/voters.h"
 
@@ -52,6 +48,9 @@ void deliver(const Kind& event, Receivers&... receivers) {
 
  void Dispatcher::restore(const PersistedData& stored) {
    files_->restore(stored);
+   slots_->restore(stored);
+   moves_->restore(stored);
+   leftovers_->restore(stored);
    copy_->restore(stored);
    voters_->restore(stored);
    acceptor_->restore(stored);
@@ -87,10 +86,10 @@ void deliver(const Kind& event, Receivers&... receivers) {
    manual_failover_->tick();
    recovery_->tick();
    voters_->tick();
-   ownership_.release_unclaimed();
-   ownership_.review_spare_keys();
-   move_news_.tick();
-   move_news_.settle_awaited();
+   slots_->release_unclaimed();
+   leftovers_->tick();
+   moves_->tick();
+
    acceptor_->drop_outdated();
    shard_waits_.review();
    if (now() - reminded_at_ >= config_.node_timeout) {
@@ -114,13 +113,12 @@ void deliver(const Kind& event, Receivers&... receivers) {
  void Dispatcher::on_event(const DatasetLoaded& e) {
    copy_->on_event(e);
    if (self_->is_primary()) recovery_->on_loaded(e);
-   leftovers_.on_event(e);
-   ownership_.on_event(e);
+   leftovers_->on_event(e);
  }
 
  void Dispatcher::on_event(const DatasetStatus& e) {
    copy_->on_event(e);
-   moves_.remains &= e.non_empty;
+   leftovers_->on_event(e);
  }
 
  void Dispatcher::on_event(const ReplicationStatus& e) {
@@ -138,7 +136,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
 
  template <class Kind>
  void Dispatcher::on_event(const Kind& e) {
-   deliver(e, *step_down_, *links_, *gossip_, (packets_), (requests_), (reports_), *copy_, (failovers_), (presence_),
+   deliver(e, *step_down_, *links_, *gossip_, (packets_), (requests_), (reports_), *copy_, *moves_, (presence_),
            *files_);
  }
 
@@ -146,15 +144,15 @@ void deliver(const Kind& event, Receivers&... receivers) {
    incarnations_->review();
    recovery_->review();
    membership_->review();
-   claims_.review();
-   arrivals_.review();
+   moves_->review();
+
    step_down_->review_probes();
    copy_->review_outdated();
    step_down_->review();
    election_->review();
    reelection_->review();
    presence_.check_presence();
-   leftovers_.review();
+   leftovers_->review();
    copy_->review_root();
    in_sync_->review();
    gossip_->send_news();
@@ -164,7 +162,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
    const StepCheck::Commitments before = step_check_.commitments();
    if (!step_->started) {
      reports_.first_step();
-     leftovers_.withdraw_stale_proofs();
+     leftovers_->withdraw_stale_proofs();
    }
    failures_->begin_step();
    files_->begin_step();

@@ -14,8 +14,6 @@ class NodeRequests : Context {
   Answer handle(const request::Replicate& r);
   Answer handle(const request::Detach&);
   Answer handle(const request::Reset& r);
-  Answer handle(const request::SetConfigEpoch& r);
-  Answer handle(const request::BumpEpoch&);
   Answer handle(const request::SaveConfig&);
   Answer handle(const request::CountFailureReports& r);
   Answer handle(const request::AcceptLoss&);

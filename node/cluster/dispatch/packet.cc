@@ -2,8 +2,6 @@
 #include "node/cluster/dispatch/packet.h"
 
 #include "node/cluster/acceptor/acceptor.h"
-#include "node/cluster/decisions/claims.h"
-#include "node/cluster/decisions/epochs.h"
 #include "node/cluster/dispatch/claim_messages.h"
 #include "node/cluster/dispatch/gossip.h"
 #include "node/cluster/election/election.h"
@@ -14,10 +12,10 @@
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
+#include "node/cluster/moves/slot_moves.h"
+#include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/reelection/reelection.h"
-#include "node/cluster/roles/ownership.h"
-#include "node/cluster/roles/shard_moves.h"
-#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/roles/role_changes.h"
 #include "node/cluster/step_down/step_down.h"
 #include "node/cluster/voters/voters.h"
 
@@ -30,47 +28,15 @@ bool is_heartbeat(MessageType t) {
   return t == MessageType::kPing || t == MessageType::kPong || t == MessageType::kMeet;
 }
 
-// Said by a replica before it was elected, which others told us of already: nobody has a config epoch above the current
-// one that it knows, and a candidate's current epoch is the one that it may win. After an absence, messages of
-// different links are read in any order, and this one would take the winner's slots away again.
-bool is_from_before_its_election(const Node& sender, const bus::Header& h) {
-  if (!h.primary || !sender.is_primary()) return false;
-  const bool stands = h.own && h.own->stands;
-  return h.current_epoch.value < sender.config_epoch.value + (stands ? 1 : 0);
-}
-
-// The same volume may also be older than the primary's last slot move. A late heartbeat only causes a needless UPDATE.
-bool has_forgotten_its_epoch(const Node& sender, const bus::Header& h) {
-  return !h.primary && sender.owns_slots() && h.config_epoch < sender.config_epoch &&
-         sender_version(h).knows_histories();
-}
-
 }  // namespace
 
 // What every message of a known node says about it.
 void Packets::learn_from_header(const Node& sender, const bus::Header& h) {
   failures_->on_header(sender, h);
   membership_->on_header(sender, h);
-  epochs_.observe_epochs(sender, h);
+  slots_->observe_epochs(sender, h);
   if (&sender == self_->primary && (h.message_flags & bus::kMessagePaused) != 0)
     manual_failover_->on_paused_primary(h.offset);
-}
-
-// A slot owner whose volume has returned from a snapshot may call itself a replica of its predecessor. If we believed
-// that, its slots would lose their owner, and its shard would have no primary.
-bool Packets::has_forgotten_its_election(const Node& sender, const bus::Header& h) {
-  if (!h.primary || !sender.owns_slots() || h.config_epoch > sender.config_epoch) return false;
-  if (!sender_version(h).knows_histories()) return false;
-  const Node* named = nodes_->find(*h.primary);
-  return (named != nullptr && named->primary == &sender) ||
-         (h.slots != nullptr && h.slots->intersects(*slots_.of(sender)));
-}
-
-// A primary that was replaced may be heard before its successor. Its header then has the successor's epoch and slots,
-// and counts as an UPDATE. Otherwise the slots would have no owner in between, and clients would get CLUSTERDOWN.
-void Packets::learn_successor(const Node& sender, const bus::Header& h) {
-  if (!h.primary || !sender.owns_slots() || h.slots == nullptr || h.config_epoch <= sender.config_epoch) return;
-  ownership_.on_update({.config_epoch = h.config_epoch, .node = *h.primary, .slots = h.slots});
 }
 
 void Packets::on_heartbeat(const MessageReceived& e) {
@@ -83,10 +49,7 @@ void Packets::on_heartbeat(const MessageReceived& e) {
   if (sender != nullptr && (sender->in_handshake() || sender == self_)) sender = nullptr;
   const bool is_first_answer = sender != nullptr && !failures_->has_answered(*sender) && h.type == MessageType::kPong;
   if (sender != nullptr) {
-    const bool is_rolled_back = has_forgotten_its_election(*sender, h);
-    if (is_rolled_back || has_forgotten_its_epoch(*sender, h)) ownership_.send_update(*sender, *sender);
-    const bool outdated = is_rolled_back || is_from_before_its_election(*sender, h);
-    if (!outdated) learn_successor(*sender, h);
+    const bool outdated = !slots_->screen_heartbeat(*sender, h);
     learn_from_header(*sender, h);
     if (h.type == MessageType::kPing) {
       membership_->on_ping(*sender, e);
@@ -99,10 +62,10 @@ void Packets::on_heartbeat(const MessageReceived& e) {
       failures_->on_pong(*sender);
     }
     if (!outdated) {
-      ownership_.on_role_claim(*sender, h);
-      ownership_.on_slot_claims(*sender, h);
+      roles_.on_heartbeat(*sender, h);
+      slots_->on_heartbeat(*sender, h);
       close_votes(*sender, h);
-      epochs_.resolve_collision(*sender, h.config_epoch);
+      slots_->resolve_collision(*sender, h.config_epoch);
     }
     intake_.on_extensions(*sender, body.extensions);
   }
@@ -168,12 +131,7 @@ void Packets::on_event(const MessageReceived& e) {
     return;
   }
   if (e.link != links_->link_of(*sender)) failures_->on_other_message(*sender, e.link);
-  // An epoch without its slots would lend its weight to slots that the sender has given away. And a winner whose
-  // announcement was lost would seem to have its new epoch as a replica, so that no news of its slots would count.
-  const bool is_primary = sender->is_primary() || ((h.flags & bus::kFlagPrimary) != 0 && h.slots != nullptr);
-  if (is_primary && !h.primary && sender_version(h).knows_claims()) {
-    ownership_.on_update({.config_epoch = h.config_epoch, .node = sender->id, .slots = h.slots});
-  }
+  slots_->on_other_message(*sender, h);
   learn_from_header(*sender, h);
   switch (h.type) {
     case MessageType::kFail:
@@ -189,7 +147,7 @@ void Packets::on_event(const MessageReceived& e) {
       manual_failover_->on_pause_request(*sender);
       break;
     case MessageType::kUpdate:
-      ownership_.on_update(std::get<bus::UpdateBody>(e.message->body));
+      slots_->on_update(std::get<bus::UpdateBody>(e.message->body));
       break;
     case MessageType::kPublish:
     case MessageType::kPublishShard:
@@ -202,7 +160,7 @@ void Packets::on_event(const MessageReceived& e) {
       claim_messages_.on_claim_message(*sender, *e.message);
       break;
     case MessageType::kModule:
-      move_news_.on_module(*sender, std::get<bus::ModuleBody>(e.message->body));
+      moves_->on_news(*sender, std::get<bus::ModuleBody>(e.message->body));
       if (const auto note = parse_health_note(std::get<bus::ModuleBody>(e.message->body)))
         on_health_note(*sender, *note);
       break;
@@ -218,7 +176,7 @@ void Packets::on_event(const MessageReceived& e) {
 void Packets::close_votes(const Node& sender, const bus::Header& h) {
   if (h.own && h.own->stands) return;
   acceptor_->close_votes(sender.id, h.current_epoch);
-  claims_.close_votes(sender.id, h.current_epoch);
+  moves_->close_votes(sender.id, h.current_epoch);
   reelection_->close_votes(sender.id, h.current_epoch);
   in_sync_->close_votes(sender.id, h.current_epoch);
 }

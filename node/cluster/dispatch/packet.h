@@ -14,8 +14,6 @@ class Packets : Context {
 
  private:
   void learn_from_header(const Node& sender, const bus::Header& h);
-  bool has_forgotten_its_election(const Node& sender, const bus::Header& h);
-  void learn_successor(const Node& sender, const bus::Header& h);
   void on_heartbeat(const MessageReceived& e);
   void on_health_note(const Node& sender, const HealthNote& note);
   // After the claims of a heartbeat were taken in.

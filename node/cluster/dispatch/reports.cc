@@ -1,17 +1,13 @@
 // These events mostly change one part, and the rules act on it at the end of the step.
 #include "node/cluster/dispatch/reports.h"
 
-#include <fmt/core.h>
-
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
-#include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/persisted.h"
-#include "node/cluster/state/move_state.h"
+#include "node/cluster/moves/slot_moves.h"
+#include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/state/service_state.h"
-#include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -35,16 +31,10 @@ void Reports::on_event(const ConfigChanged& e, Config& config) {
 void Reports::first_step() {
   step_->started = now();
   service_.started_as_primary = self_->is_primary() && self_->owns_slots();
-  slots_.note_start();
+  slots_->note_start();
   failures_->start();
   copy_->start();
-  for (const PersistedNode::Moving& m : moves_.dropped) {
-    step_->log(LogLevel::kWarning,
-               fmt::format("nodes.conf: slot {} moves to or from the unknown node {}: it does not move now",
-                           m.slot.value, m.peer.view()));
-  }
-  if (!moves_.dropped.empty()) files_->save_nodes_conf();
-  moves_.dropped.clear();
+  moves_->start();
   voters_->start();
   membership_->announce_self();
 }

@@ -2,14 +2,13 @@
 #include "node/cluster/dispatch/requests.h"
 
 #include "node/cluster/copy/local_copy.h"
-#include "node/cluster/decisions/claims.h"
 #include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/membership/membership.h"
+#include "node/cluster/moves/slot_moves.h"
+#include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
-#include "node/cluster/roles/arrival.h"
-#include "node/cluster/roles/shard_moves.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -47,10 +46,11 @@ void Requests::on_event(const ClientRequest& e) {
   std::optional<Answer> known = std::visit(
       [&]<class Asked>(const Asked& r) -> std::optional<Answer> {
         if constexpr (std::is_same_v<Asked, request::HandOver>) {
-          return claims_.begin_hand_over(e.id, r.claim);
+          const auto begun = moves_->begin_hand_over(e.id, r.claim);
+          return begun ? std::nullopt : std::optional<Answer>(std::unexpected(begun.error()));
         } else {
-          return ask_handler(r, *membership_, *failures_, *voters_, *recovery_, node_requests_, slot_requests_,
-                             *manual_failover_, whole_slots_, arrivals_);
+          return ask_handler(r, *membership_, *failures_, *voters_, *recovery_, node_requests_, *slots_, *moves_,
+                             *manual_failover_);
         }
       },
       e.request);
@@ -58,7 +58,7 @@ void Requests::on_event(const ClientRequest& e) {
   Answer& answer = *known;
   const bool changes_owner = std::holds_alternative<request::ClaimReceived>(e.request) ||
                              std::holds_alternative<request::GiveSlots>(e.request);
-  if (changes_owner && answer) return move_news_.answer_when_known(e.id, *answer);
+  if (changes_owner && answer) return moves_->answer_when_known(e.id, *answer);
   step_->emit(Reply{.request = e.id, .result = std::move(answer), .integer = number});
 }
 

@@ -7,11 +7,12 @@
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
+#include "node/cluster/leftovers/leftovers.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/print.h"
+#include "node/cluster/moves/slot_moves.h"
+#include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/state/service_state.h"
-#include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -53,23 +54,10 @@ std::vector<const Node*> Snapshots::view_order() const {
   return out;
 }
 
-// Slots that move key by key, and those that move as a whole, while they are (`ours`) or are not this node's.
-void Snapshots::add_moving(const std::map<uint16_t, NodeId>& by_key, const WholeSlots& whole, bool ours, bool in_doubt,
-                           std::vector<SlotTable::Moving>& out) const {
-  for (const auto& [slot, peer] : by_key) out.push_back({.slot = Slot(slot), .peer = peer});
-  if (whole.slots.empty()) return;
-  whole.slots.for_each([&](Slot s) {
-    if ((slots_.owner(s) == self_) == ours && !by_key.contains(s.value)) {
-      out.push_back({.slot = s, .peer = whole.peer, .whole = true, .in_doubt = in_doubt});
-    }
-  });
-  std::ranges::sort(out, {}, [](const SlotTable::Moving& m) { return m.slot.value; });
-}
-
 // Of the old table only what changed is looked at, while the nodes are at the same places.
 std::shared_ptr<const SlotTable> Snapshots::slot_table() const {
   const auto index_of = [&](uint16_t s) {
-    return slots_.owner(Slot(s)) != nullptr ? slots_.owner(Slot(s))->view_index : kNoNode;
+    return slots_->owner(Slot(s)) != nullptr ? slots_->owner(Slot(s))->view_index : kNoNode;
   };
   std::shared_ptr<SlotTable> table;
   if (step_->view == nullptr || step_->changes.has_membership()) {
@@ -81,32 +69,9 @@ std::shared_ptr<const SlotTable> Snapshots::slot_table() const {
     table->migrating.clear();
     table->importing.clear();
   }
-  const auto claim = std::ranges::find(acceptor_->claims(), self_->id, &bus::Claim::from);
-  const bool claimed = claim != acceptor_->claims().end();
-  const WholeSlots leaving = claimed ? WholeSlots{SlotSet::of(claim->moved), claim->to} : moves_.leaving;
-  const Arrival& arrival = own_.arrival;
-  const WholeSlots arriving = arrival.from.is_null() ? moves_.receiving : WholeSlots{arrival.slots, arrival.from};
-  add_moving(moves_.migrating, leaving, true, claimed, table->migrating);
-  add_moving(moves_.importing, arriving, false, moves_.arrival.offered, table->importing);
-  table->assigned = slots_.assigned();
+  moves_->describe(*table);
+  table->assigned = slots_->assigned();
   return table;
-}
-
-// The file has one epoch for all slots of a node. After a restart, a slot that the node gave up in an earlier epoch
-// would outweigh the claim of its real owner.
-std::string_view Snapshots::slot_text_of(const Node& n) {
-  SlotSet outdated;
-  for (const auto& [slot, note] : slots_.unclaimed()) {
-    if (slots_.owner(Slot(slot)) == &n && note.claimed_in < n.config_epoch) outdated.insert(Slot(slot));
-  }
-  if (n.slot_text_stale || !outdated.empty()) {
-    const auto owned = slots_.of(n);
-    SlotSet slots = owned != nullptr ? *owned : SlotSet();
-    slots -= outdated;
-    n.slot_text = print_ranges(slots.ranges());
-    n.slot_text_stale = !outdated.empty();
-  }
-  return n.slot_text;
 }
 
 void Snapshots::publish_view() {
@@ -131,9 +96,9 @@ void Snapshots::publish_view() {
   v.placement = self_->placement;
   v.shard_waits = service_.shard_waits;
   copy_->describe(v);
-  v.leftovers = own_.leftovers;
+  v.leftovers = leftovers_->proven();
 
-  if (!own_.arrival.from.is_null()) {
+  if (moves_->is_arriving()) {
     for (const Node* peer : nodes_->shard_peers(*self_)) v.shard_peers.push_back(peer->id);
   }
   v.member_rule = in_sync_->rule();
@@ -153,30 +118,6 @@ void Snapshots::publish_view() {
   step_->changes.view_built();
   step_->view = std::make_shared<const View>(std::move(v));
   view_at_ = now();
-}
-
-std::string Snapshots::nodes_conf_text() {
-  std::string out;
-  out.reserve(160 * nodes_->size() + 64);
-  for (const Node* n : *nodes_) {
-    if (n->in_handshake()) continue;
-    print_nodes_conf_line(out, {.id = n->id,
-                                .ip = n->address.ip,
-                                .port = n->address.port,
-                                .bus_port = n->address.bus_port,
-                                .hostname = n->hostname,
-                                .flags = n->flags,
-                                .primary = n->primary != nullptr ? n->primary->id : NodeId(),
-                                .config_epoch = n->config_epoch,
-                                .slots = slot_text_of(*n)});
-    if (n == self_) {
-      for (const auto& [slot, peer] : moves_.migrating) print_moving(out, Slot(slot), "->-", peer);
-      for (const auto& [slot, peer] : moves_.importing) print_moving(out, Slot(slot), "-<-", peer);
-    }
-    out += '\n';
-  }
-  print_nodes_conf_vars(out, acceptor_->current_epoch(), acceptor_->last_vote());
-  return out;
 }
 
 void Snapshots::publish_if_due(bool tick) {

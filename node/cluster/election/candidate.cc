@@ -9,7 +9,7 @@
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/roles/ownership.h"
+#include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/voters/voters.h"
 
@@ -133,7 +133,7 @@ void Election::count_votes(const Collecting& attempt) {
   // The reason for the election must still hold.
   const bool is_needed = self_->primary != nullptr && self_->primary->failed() && !copy_->primary_is_back_with_more();
   if (!is_needed && !manual_failover_->forces_election()) return;
-  nodes_->set_config_epoch(*self_, std::max(self_->config_epoch, ConfigEpoch(attempt.epoch.value)));
+  slots_->take_won_epoch(ConfigEpoch(attempt.epoch.value));
   acceptor_->note_win(attempt.epoch);
   step_->count("guccho_cluster_elections_won_total");
   roles_.take_over("Failover election won: this node is the primary now.");
@@ -143,7 +143,7 @@ void Election::on_vote(const Node& voter, const bus::Message& m) {
   const auto* body = std::get_if<bus::ClaimBody>(&m.body);
   // The ledger may show that the primary has lost slots or was replaced, which can end the attempt.
   if (body != nullptr && std::holds_alternative<Collecting>(state_)) {
-    ownership_.learn_owners(body->ledger);
+    slots_->learn_owners(body->ledger);
     acceptor_->inherit_promises(body->ledger);
   }
   if (!awaits_votes() || m.header.current_epoch != epoch() || !voters_->is_voter(voter)) return;

@@ -6,8 +6,8 @@
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/incarnations/incarnations.h"
+#include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/state/service_state.h"
-#include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -69,7 +69,7 @@ std::optional<Election::Obstacle> Election::obstacle() const {
   if (is_forced) return std::nullopt;
 
   // An automatic election needs a failed primary that still claims some slot.
-  if (!primary.failed() || !primary.owns_slots() || slots_.claimed_by(primary)->empty()) return Obstacle::kNotNeeded;
+  if (!primary.failed() || !primary.owns_slots() || slots_->claimed_by(primary)->empty()) return Obstacle::kNotNeeded;
   if (config_.replica_no_failover) return Obstacle::kFailoverOff;
   if (voters_->no_automatic_failover()) return Obstacle::kTooFewVoters;
   if (copy_->replication().diverged) return Obstacle::kDiverged;

@@ -7,6 +7,7 @@
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/links/links.h"
+#include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/role_changes.h"
 #include "node/cluster/voters/voters.h"
@@ -37,7 +38,7 @@ Answer ManualFailover::handle(const request::Failover& r) {
   switch (r.mode) {
     case Mode::kTakeover:
       step_->log(LogLevel::kWarning, "Manual failover (takeover): taking the slots without a vote.");
-      roles_.bump_epoch_without_consensus();
+      slots_->bump_epoch();
       roles_.take_over("Manual failover (takeover): this node is the primary now.");
       break;
     case Mode::kForce:
@@ -99,7 +100,7 @@ Answer ManualFailover::handle(const request::TakeoverOnProof& r) {
     return refuse(kNoCopy, "ERR This replica lacks the keys of slots that have moved to its shard");
   step_->log(LogLevel::kWarning,
              fmt::format("Taking over from {}: a supervisor has proof of its death.", r.node.view()));
-  roles_.bump_epoch_without_consensus();
+  slots_->bump_epoch();
   roles_.take_over("Takeover on proof of death: this node is the primary now.");
   if (is_by_vote && voters_->votes_by_list()) voters_->drop_voters(r.ended_voters);
   return "OK";

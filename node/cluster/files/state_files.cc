@@ -7,8 +7,10 @@
 
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/copy/local_copy.h"
-#include "node/cluster/dispatch/snapshot.h"
 #include "node/cluster/election/election.h"
+#include "node/cluster/leftovers/leftovers.h"
+#include "node/cluster/moves/slot_moves.h"
+#include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -120,18 +122,37 @@ std::vector<std::pair<NodeId, NodeId>> StateFiles::shards_to_remember() const {
 }
 
 void StateFiles::write_state_file() {
-  OwnState state{own_};
+  OwnState state;
   state.shard_id = self_->shard_id;
   state.shard_members = shard_members();
   state.shards = saved_shards_ = shards_to_remember();
   copy_->store(state);
+  moves_->store(state);
+  leftovers_->store(state);
   voters_->store(state);
   acceptor_->store(state);
   step_->fx.persist.add({.kind = PersistFile::Kind::kOwn, .text = print_own_file(state)});
 }
 
 void StateFiles::write_nodes_conf() {
-  step_->fx.persist.add({.kind = PersistFile::Kind::kNodesConf, .text = snapshots_.nodes_conf_text()});
+  std::string text;
+  text.reserve(160 * nodes_->size() + 64);
+  for (const Node* n : *nodes_) {
+    if (n->in_handshake()) continue;
+    print_nodes_conf_line(text, {.id = n->id,
+                                 .ip = n->address.ip,
+                                 .port = n->address.port,
+                                 .bus_port = n->address.bus_port,
+                                 .hostname = n->hostname,
+                                 .flags = n->flags,
+                                 .primary = n->primary != nullptr ? n->primary->id : NodeId(),
+                                 .config_epoch = n->config_epoch,
+                                 .slots = slots_->text_of(*n)});
+    if (n == self_) moves_->print_open_slots(text);
+    text += '\n';
+  }
+  print_nodes_conf_vars(text, acceptor_->current_epoch(), acceptor_->last_vote());
+  step_->fx.persist.add({.kind = PersistFile::Kind::kNodesConf, .text = std::move(text)});
   due_.later = due_.soon = false;
   nodes_->note_saved();
   later_since_.reset();

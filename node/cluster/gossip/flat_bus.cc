@@ -3,12 +3,12 @@
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
+#include "node/cluster/leftovers/leftovers.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/persisted.h"
+#include "node/cluster/moves/slot_moves.h"
+#include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
-#include "node/cluster/state/move_state.h"
-#include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voter_choice.h"
 #include "node/cluster/voters/voter_list.h"
 #include "node/cluster/voters/voters.h"
@@ -104,18 +104,13 @@ void Gossip::update_digests() {
 
 // Each of these tasks waits for nodes that may be neither voters nor in this shard.
 bool Gossip::has_unusual_work() const {
-  const MoveState& m = moves_;
-  const bool moves_slots = !m.migrating.empty() || !m.importing.empty() || !m.leaving.slots.empty() ||
-                           !m.receiving.slots.empty() || !own_.arrival.from.is_null() || !acceptor_->claims().empty();
-
-  const bool lacks_voters = slots_.assigned() == kSlotCount && voters_->no_automatic_failover();
+  const bool lacks_voters = slots_->assigned() == kSlotCount && voters_->no_automatic_failover();
   const bool doubts_voters =
       voters_->is_unsure() || lacks_voters || voters_->yields_to_rival() || !acceptor_->votes().empty();
   // After each move, a slot is unclaimed for a moment. Only a longer time counts.
-  const bool misses_owner = std::ranges::any_of(
-      slots_.unclaimed(), [&](const auto& slot) { return now() - slot.second.since > failures_->timeout(); });
-  return moves_slots || doubts_voters || !copy_->is_loaded() || recovery_->is_awaiting_takeover() || misses_owner ||
-         !m.spare.empty();
+  const bool misses_owner = slots_->has_unclaimed_for(failures_->timeout());
+  return moves_->is_busy() || doubts_voters || !copy_->is_loaded() || recovery_->is_awaiting_takeover() ||
+         misses_owner || !leftovers_->spare().empty();
 }
 
 // Pings all nodes that are not watched, since this node does not know whose news it has missed.
@@ -140,13 +135,13 @@ void Gossip::compare_state(const Node& voter) {
 bool Gossip::has_formed() const {
   const auto has_role = [](const Node* n) { return !n->is_primary() || n->owns_slots(); };
   const bool will_choose = has_place(*self_) && !config_.classic_voters && voters_->voter_count() > kMaxClassicVoters;
-  return slots_.assigned() == kSlotCount && !will_choose && !voters_->list().joint &&
+  return slots_->assigned() == kSlotCount && !will_choose && !voters_->list().joint &&
          std::ranges::all_of(*nodes_, has_role);
 }
 
 // A forming cluster is overloaded: each node connects to all others and tells them each change, and all primaries vote.
 void Gossip::review_forming() {
-  if (is_very_large() && slots_.assigned() == 0) {
+  if (is_very_large() && slots_->assigned() == 0) {
     forming_until_ = now() + kMaxFormingTime;
   } else if (forming_until_ && (now() >= *forming_until_ || !is_very_large() || has_formed())) {
     forming_until_.reset();
@@ -159,7 +154,7 @@ void Gossip::tick() {
   if (!is_flat_) return;
   if (std::exchange(is_quiet_, !has_unusual_work()) && !is_quiet_) nodes_->touch_all();
   if (announced_facts_ != hash_of_own_facts()) broadcast_pong();
-  if (slots_.assigned() < kSlotCount) sweep();
+  if (slots_->assigned() < kSlotCount) sweep();
 }
 
 void Gossip::on_heartbeat(const Node& sender, const bus::Message& m) {

@@ -6,9 +6,9 @@
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/incarnations/incarnations.h"
+#include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/state/service_state.h"
-#include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -33,7 +33,7 @@ DownReason Availability::judge() {
   if (incarnations_->is_duplicate()) return DownReason::kDuplicate;
   if (recovery_->is_awaiting_takeover()) return DownReason::kAwaitingTakeover;
   if (recovery_->is_asking_replicas()) return DownReason::kAskingReplicas;
-  if (config_.require_full_coverage && (slots_.assigned() < kSlotCount || voters_->census().slots_fail > 0))
+  if (config_.require_full_coverage && (slots_->assigned() < kSlotCount || voters_->census().slots_fail > 0))
     return DownReason::kUncovered;
   return minority ? DownReason::kMinority : DownReason::kNone;
 }

@@ -5,9 +5,9 @@
 #include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
+#include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/reelection/reelection.h"
 #include "node/cluster/state/service_state.h"
-#include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voter_list.h"
 #include "node/cluster/voters/voters.h"
 
@@ -16,11 +16,11 @@ namespace guccho::cluster {
 bus::OwnHeader Links::make_own_header(const Node* to) const {
   bus::OwnHeader own{.release = self_->version.release,
                      .in_handshake = to != nullptr && to->in_handshake(),
-                     .has_data = slots_.assigned() != 0 || !copy_->non_empty().empty(),
+                     .has_data = slots_->assigned() != 0 || !copy_->non_empty().empty(),
                      .has_databases = copy_->has_other_databases(),
                      .stands = election_->awaits_votes() || reelection_->is_standing(),
                      .incarnation = step_->incarnation,
-                     .knows_all_owners = slots_.assigned() == kSlotCount,
+                     .knows_all_owners = slots_->assigned() == kSlotCount,
                      .disputes_slots = to != nullptr && membership_->disputes_slots_of(*to)};
   if (to == nullptr || !to->is_guccho()) return own;
   own.meant = true;
@@ -41,7 +41,7 @@ bus::Header Links::make_header(bus::MessageType type, const Node* to) const {
                 .current_epoch = acceptor_->current_epoch(),
                 .config_epoch = primary.config_epoch,
                 .offset = copy_->replication().offset,
-                .slots = slots_.claimed_by(primary),
+                .slots = slots_->claimed_by(primary),
                 .ip = config_.announce.ip,
                 .port = self_->address.port,
                 .plain_port = self_->address.other_port,

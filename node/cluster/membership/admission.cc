@@ -8,13 +8,13 @@
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/ownership/slot_ownership.h"
 
 namespace guccho::cluster {
 
 // An epoch above 0 shows after a restart that this node has had to do with a cluster.
 bool Membership::is_lone() const {
-  return config_.may_be_lone && !was_member_ && nodes_->size() == 1 && slots_.assigned() == 0 &&
+  return config_.may_be_lone && !was_member_ && nodes_->size() == 1 && slots_->assigned() == 0 &&
          acceptor_->current_epoch().value == 0;
 }
 
@@ -24,7 +24,7 @@ bool Membership::refuses_meets() const {
 }
 
 bool Membership::has_keys_alone() const {
-  const bool none_or_all = slots_.assigned() == 0 || slots_.assigned() == kSlotCount;
+  const bool none_or_all = slots_->assigned() == 0 || slots_->assigned() == kSlotCount;
   return config_.may_be_lone && none_or_all && (!copy_->is_loaded() || !copy_->non_empty().empty()) &&
          !nodes_->has_peers();
 }
@@ -35,7 +35,7 @@ bool Membership::uses_databases() const {
 }
 
 bool Membership::may_refuse() const {
-  return has_keys_alone() || uses_databases() || config_.acknowledge_replica || slots_.assigned() != 0;
+  return has_keys_alone() || uses_databases() || config_.acknowledge_replica || slots_->assigned() != 0;
 }
 
 // With `after_its_meet`, this node has admitted the sender's MEET, and `h` ends the handshake that followed.
@@ -43,7 +43,7 @@ Status Membership::check_joiner(const bus::Header& h, bool after_its_meet) const
   const bool has_other_shard = h.primary ? *h.primary != self_->id : h.slots != nullptr && !h.slots->empty();
   const bool knows_owners = h.cluster_ok || h.primary || (h.own && h.own->has_data);
   // The answer to the MEET has told the sender of this node's slots, so it is no surprise that it knows an owner.
-  const bool knows_this_node = after_its_meet && slots_.assigned() != 0;
+  const bool knows_this_node = after_its_meet && slots_->assigned() != 0;
   const bool has_data = has_other_shard || (knows_owners && !knows_this_node);
   if (has_keys_alone() && !copy_->is_loaded())
     return fail("StillLoading: this node does not know yet whether it holds keys");
@@ -73,17 +73,16 @@ bool Membership::admits(const bus::Header& h, bool after_its_meet) {
 }
 
 void Membership::take_slots_for_keys() {
-  if (!has_keys_alone() || !copy_->is_loaded() || slots_.assigned() != 0) return;
-  for (Slot slot; slot.value < kSlotCount; ++slot.value) slots_.assign(slot, *self_);
-  files_->must_save();
+  if (!has_keys_alone() || !copy_->is_loaded() || slots_->assigned() != 0) return;
+  slots_->take_all();
   step_->notice("This node holds keys, and takes all slots before it meets another one.");
 }
 
 // Returns true if a stranger knows another owner of some slot than this node does.
 bool Membership::disputes_slots(const bus::Header& h) const {
-  if (h.own && (h.own->disputes_slots || (h.own->knows_all_owners && slots_.assigned() != 0))) return true;
+  if (h.own && (h.own->disputes_slots || (h.own->knows_all_owners && slots_->assigned() != 0))) return true;
   bool has_owner = false;
-  if (h.slots != nullptr) h.slots->for_each([&](Slot s) { has_owner |= slots_.owner(s) != nullptr; });
+  if (h.slots != nullptr) h.slots->for_each([&](Slot s) { has_owner |= slots_->owner(s) != nullptr; });
   return has_owner;
 }
 

@@ -6,8 +6,8 @@
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
-#include "node/cluster/state/move_state.h"
-#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/moves/slot_moves.h"
+#include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -24,10 +24,8 @@ bool Membership::is_forgotten() const {
 // The node's slots become unassigned, and its replicas lose their primary.
 void Membership::remove(const Node& node) {
   links_->close(node);
-  slots_.unassign_all(node);
-  for (auto* by_slot : {&moves_.migrating, &moves_.importing}) {
-    std::erase_if(*by_slot, [&](const auto& m) { return m.second == node.id; });
-  }
+  slots_->unassign_all(node);
+  moves_->forget(node.id);
   failures_->forget(node);
   nodes_->remove(node);
 }

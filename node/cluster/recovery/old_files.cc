@@ -9,8 +9,8 @@
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/incarnations/incarnations.h"
+#include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
-#include "node/cluster/roles/ownership.h"
 #include "node/cluster/state/service_state.h"
 #include "node/timelines/comparison.h"
 
@@ -115,14 +115,14 @@ void Recovery::review() {
 // the primary again, as one that lacks its last writes, and its best replica then takes over.
 void Recovery::resume_forgotten_role(const bus::UpdateBody& told) {
   if (!copy_->is_loaded() || copy_->replication().full_sync || told.slots == nullptr || told.slots->empty()) return;
-  if (ownership_.has_newer_owner(*told.slots, told.config_epoch)) return;
+  if (slots_->has_newer_owner(*told.slots, told.config_epoch)) return;
   step_->mark(Mark::kRoleResumed);
   step_->log(LogLevel::kWarning,
              fmt::format("FilesOutdated: this node became a primary in epoch {}, and its files are older.",
                          told.config_epoch.value));
   copy_->inherit_root();
   nodes_->make_primary(*self_);
-  ownership_.resume(told);
+  slots_->resume(told);
   election_->cancel();
   manual_failover_->end();
   copy_->note_outdated(told.config_epoch);
@@ -140,7 +140,7 @@ void Recovery::resume_forgotten_slots(const bus::UpdateBody& told) {
   if (service_.served_until || told.slots == nullptr || told.slots->empty()) return;
   step_->log(LogLevel::kWarning, fmt::format("FilesOutdated: this node has reached epoch {}, and its files are older.",
                                              told.config_epoch.value));
-  ownership_.resume(told);
+  slots_->resume(told);
   copy_->note_outdated(told.config_epoch);
   if (copy_->is_loaded() && !is_awaiting_takeover()) {
     // The node's history may have grown since its start, by the deletion of keys whose slots it has lost.

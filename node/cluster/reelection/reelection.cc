@@ -12,9 +12,9 @@
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/queries/move_checks.h"
+#include "node/cluster/moves/slot_moves.h"
+#include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
-#include "node/cluster/state/slot_owners.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -64,12 +64,7 @@ void Reelection::stand() {
   files_->save_now();
   step_->notice(
       fmt::format("A candidate for this shard has failed. This primary stands again, in epoch {}.", epoch.value));
-  const bus::Claim claim{.from = self_->id,
-                         .to = self_->id,
-                         .epoch = ConfigEpoch(epoch.value),
-                         .kept_epoch = self_->config_epoch,
-                         .kept = slots_.of(*self_)->ranges()};
-  state_ = Collecting{Round(*this, claim, now()), now()};
+  state_ = Collecting{Round(*this, slots_->claim_for_epoch(ConfigEpoch(epoch.value)), now()), now()};
 }
 
 // Each attempt costs every voter a write. On slow disks, the elections of other shards need time in between.
@@ -78,9 +73,9 @@ void Reelection::try_later(Millis least_pause) {
 }
 
 void Reelection::win(const Round& votes) {
-  step_->mark(move_checks_.is_moving() ? Mark::kReelectedBesideMove : Mark::kReelected);
+  step_->mark(moves_->has_open_claim() ? Mark::kReelectedBesideMove : Mark::kReelected);
   acceptor_->inherit_promises(votes.told());
-  nodes_->set_config_epoch(*self_, votes.subject().epoch);
+  slots_->take_won_epoch(votes.subject().epoch);
   state_ = Idle{};
   in_sync_->on_reelection();
   files_->must_save();
@@ -98,8 +93,8 @@ void Reelection::review() {
   if (!is_standing() && now() >= std::get<Idle>(state_).not_before) stand();
   if (!is_standing()) return;
   auto& attempt = std::get<Collecting>(state_);
-  if (attempt.votes.is_won(true) && (!move_checks_.is_moving() || rules_out_claim(attempt))) return win(attempt.votes);
-  if (move_checks_.is_moving() && now() - attempt.since > election_->deadline())
+  if (attempt.votes.is_won(true) && (!moves_->has_open_claim() || rules_out_claim(attempt))) return win(attempt.votes);
+  if (moves_->has_open_claim() && now() - attempt.since > election_->deadline())
     return try_later(2 * config_.node_timeout);
   if (now() < attempt.votes.ask_at()) return;
   attempt.votes.ask_again_at(now() + failures_->repeat_period(kAskForReelectionAgain));
@@ -113,7 +108,7 @@ void Reelection::learn_of_failed_candidates(const bus::Ledger& ledger) {
   for (const bus::OpenVote& vote : ledger.votes) {
     if (!is_slot_owner(*self_) || !is_for_failed_rival(vote, *self_)) continue;
     // A stored vote would keep this node from accepting the move's claim, which the other voters may still decide.
-    move_checks_.is_moving() ? void(rival_during_move_ = vote) : acceptor_->remember_vote(vote);
+    moves_->has_open_claim() ? void(rival_during_move_ = vote) : acceptor_->remember_vote(vote);
   }
 }
 
@@ -128,7 +123,7 @@ void Reelection::on_answer(const Node& voter, const bus::Message& m) {
   const auto is_about_self = [&](const bus::Claim& claim) { return claim.from == self_->id || claim.to == self_->id; };
   attempt->claim_holders.erase(voter.id);
   if (std::ranges::any_of(body.ledger.claims, is_about_self)) attempt->claim_holders.insert(voter.id);
-  if (!move_checks_.is_moving()) acceptor_->inherit_promises(body.ledger);
+  if (!moves_->has_open_claim()) acceptor_->inherit_promises(body.ledger);
   attempt->votes.note_answer(voter, m);
 }
 

@@ -1,8 +1,6 @@
 // Each change of the role saves the state, and tells the runtime and the peers.
 #include "node/cluster/roles/role_changes.h"
 
-#include <fmt/core.h>
-
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/election/election.h"
@@ -10,11 +8,10 @@
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
+#include "node/cluster/moves/slot_moves.h"
+#include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
-#include "node/cluster/roles/shard_moves.h"
-#include "node/cluster/state/move_state.h"
 #include "node/cluster/state/service_state.h"
-#include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
 
@@ -25,31 +22,47 @@ void RoleChanges::take_over(const std::string& reason) {
   if (in_sync_->own_standing() != bus::Standing()) acceptor_->void_in_sync_sets_of(self_->id, self_->config_epoch);
   nodes_->make_primary(*self_);
 
-  if (old != nullptr) {
-    if (const auto slots = slots_.claimed_by(*old)) {
-      slots->for_each([&](Slot s) { slots_.assign(s, *self_); });
-    }
-  }
+  if (old != nullptr) slots_->inherit_from(*old);
 
   election_->cancel();
   manual_failover_->end();
   service_.minority_since.reset();  // whoever let us take over knows of no other
   files_->must_save();
   step_->emit(PromoteSelf{.reason = reason});
-  move_news_.inherit_moves();
+  moves_->on_promotion();
   gossip_->broadcast_pong();
 }
 
-bool RoleChanges::bump_epoch_without_consensus() {
-  uint64_t greatest = acceptor_->current_epoch().value;
-  for (const Node* n : *nodes_) greatest = std::max(greatest, n->config_epoch.value);
-  const uint64_t mine = self_->config_epoch.value;
-  if (mine != 0 && mine == greatest) return false;
-  acceptor_->observe_epoch(CurrentEpoch(greatest + 1));
-  nodes_->set_config_epoch(*self_, ConfigEpoch(acceptor_->current_epoch().value));
-  files_->must_save();
-  step_->notice(fmt::format("New configEpoch set to {}", self_->config_epoch.value));
-  return true;
+void RoleChanges::on_heartbeat(const Node& sender, const bus::Header& h) {
+  if (!h.primary) {
+    if (!sender.is_primary()) {
+      nodes_->make_primary(sender);
+      files_->note_news();
+    }
+    return;
+  }
+  if (sender.is_primary()) {
+    slots_->unassign_all(sender);
+    nodes_->make_replica(sender);
+    copy_->forget_root(sender);
+    for (const Node* r : std::vector(sender.replicas)) {
+      if (r == self_) continue;
+      nodes_->set_primary_of(*r, nullptr);
+      if (r->shard_id.is_null()) nodes_->set_shard_id(*r, sender.shard_id);
+      if (r->shard_id == self_->shard_id) files_->save_state_file();
+    }
+    files_->note_news();
+  }
+  const Node* primary = nodes_->find(*h.primary);
+  if (primary != nullptr && primary != &sender && sender.primary != primary) {
+    nodes_->set_primary_of(sender, primary);
+    files_->note_news();
+  }
+}
+
+void RoleChanges::follow_primary_of_primary() {
+  const Node* next = self_->primary != nullptr ? self_->primary->primary : nullptr;
+  if (next != nullptr) follow(*next, "our primary became a replica itself");
 }
 
 void RoleChanges::follow(const Node& primary, const std::string& reason) {
@@ -58,11 +71,9 @@ void RoleChanges::follow(const Node& primary, const std::string& reason) {
   copy_->before_following(primary);
   if (self_->is_primary()) {
     in_sync_->note_lost_slots();
-    slots_.unassign_all(*self_);
+    slots_->unassign_all(*self_);
     nodes_->make_replica(*self_);
-    moves_.migrating.clear();
-    moves_.importing.clear();
-    moves_.leaving = moves_.receiving = {};
+    moves_->on_demotion();
     recovery_->on_demotion(primary);
     copy_->on_demotion();
   }

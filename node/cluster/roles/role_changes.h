@@ -11,9 +11,9 @@ class RoleChanges : Context {
  public:
   using Context::Context;
 
+  void on_heartbeat(const Node& sender, const bus::Header& h);
+  void follow_primary_of_primary();
   void take_over(const std::string& reason);
-  // Raises our config epoch without asking. False when it was the greatest already.
-  bool bump_epoch_without_consensus();
   void follow(const Node& primary, const std::string& reason);
 };
 

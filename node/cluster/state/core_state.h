@@ -6,9 +6,7 @@
 #include "node/cluster/common/node_table.h"
 #include "node/cluster/config.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/state/move_state.h"
 #include "node/cluster/state/service_state.h"
-#include "node/cluster/state/slot_owners.h"
 
 namespace guccho::cluster {
 
@@ -21,9 +19,6 @@ struct CoreState {
   CurrentStep step;
   NodeTable nodes;
   const Node* self = &nodes.self();
-  SlotOwners slots{step.now, step.changes, nodes};
-  OwnRecords own;
-  MoveState moves;
   ServiceState service;
 };
 

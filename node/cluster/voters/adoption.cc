@@ -6,7 +6,7 @@
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -51,9 +51,9 @@ void Voters::found_list(uint64_t version, bool primaries) {
 
 // The slot owner with the smallest ID founds the list, once all nodes answer and none of them holds a list.
 bool Voters::may_found_small_list() const {
-  if (!is_slot_owner(*self_) || slots_.assigned() < kSlotCount || wants_primaries()) return false;
+  if (!is_slot_owner(*self_) || slots_->assigned() < kSlotCount || wants_primaries()) return false;
   // An open claim may have made a third slot owner, and with it a majority without the founder.
-  if (now() - slots_.changed_at() < kFoundingDelay || !acceptor_->claims().empty()) return false;
+  if (now() - slots_->changed_at() < kFoundingDelay || !acceptor_->claims().empty()) return false;
   return std::ranges::all_of(*nodes_, [&](const Node* n) {
     const bool has_no_list = n->is_guccho() && links_->is_reachable(*n) && n->own.meant && n->own.electorate_tag == 0;
     return n == self_ || (has_no_list && !(is_slot_owner(*n) && n->id < self_->id));
@@ -65,7 +65,8 @@ bool Voters::may_found_small_list() const {
 bool Voters::collect_promises() {
   bool has_all = true;
   for (const Node* n : *nodes_) {
-    if (n == self_ || !n->version.knows_claims() || handovers_[*n].at >= slots_.changed_at() + kFoundingDelay) continue;
+    if (n == self_ || !n->version.knows_claims() || handovers_[*n].at >= slots_->changed_at() + kFoundingDelay)
+      continue;
     links_->send_claim(*n, bus::ClaimBody::Step::kAskPromises);
     has_all = false;
   }

@@ -4,7 +4,7 @@
 
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/voters/list_planner.h"
 #include "node/cluster/voters/voter_list.h"
 #include "node/cluster/voters/voters.h"
@@ -145,7 +145,7 @@ ListPlanner::Plan ListPlanner::return_to_classic() {
 }
 
 bool ListPlanner::may_begin_to_choose() {
-  if (!has_place(*self_) || slots_.assigned() < kSlotCount || needs_classic_voters()) return false;
+  if (!has_place(*self_) || slots_->assigned() < kSlotCount || needs_classic_voters()) return false;
   const VoterChoice choice = choose();
   const bool is_better = choice.survives != FailureDomain::kNode || voters_->voter_count() > kMaxClassicVoters;
   return has_settled(choice) && is_better &&

@@ -1,0 +1,58 @@
+// Decides what becomes of the keys that a primary holds in slots of other nodes. See docs/internals/deletions.md.
+//
+// States:    a foreign slot has a *proof* if an ended move has left its keys with the owner. The runtime deletes such
+//            keys, and sets all others aside. *Spare* keys stay for a while, since this node may become their owner
+//            again.
+// Messages:  none.
+// Saved:     the state file keeps a proof even after the keys are gone, since data files that lag may bring them back.
+//            A proof ends when the slot can get new keys here.
+// Waits:     spare keys go after all primaries have answered for 5 s and two node timeouts.
+#pragma once
+
+#include <optional>
+
+#include "node/cluster/context.h"
+#include "node/cluster/persisted.h"
+
+namespace guccho::cluster {
+
+class Leftovers : Context {
+ public:
+  using Context::Context;
+
+  const SlotSet& proven() const { return proven_; }
+  // Returns the proven slots that still hold keys.
+  const SlotSet& remains() const { return remains_; }
+  const SlotSet& spare() const { return spare_; }
+  // Returns those of the slots that belong to other nodes, are not moving here, and hold keys without a proof.
+  SlotSet unproven_among(const SlotSet& slots) const;
+
+  void note_ended_move(const SlotSet& slots);
+  void note_received(const SlotSet& slots) { remains_ -= slots; }
+  void withdraw_proof(const SlotSet& slots);
+  void keep_as_spare(const SlotSet& slots);
+  // The slots must belong to other nodes.
+  void drop_keys(const SlotSet& foreign);
+
+  void restore(const PersistedData& stored) { proven_ = stored.own.leftovers; }
+  void store(OwnState& state) const { state.leftovers = proven_; }
+  void reset() { proven_.clear(); }
+  void on_event(const DatasetLoaded& e);
+  void on_event(const DatasetStatus& e) { remains_ &= e.non_empty; }
+  void withdraw_stale_proofs();
+  void tick();
+  void review();
+  void audit() const;
+
+ private:
+  SlotSet foreign_among(const SlotSet& slots) const;
+  void drop_later(const SlotSet& slots);
+
+  SlotSet proven_;
+  SlotSet remains_;
+  SlotSet spare_;
+  Instant spare_since_{};
+  std::optional<SlotSet> to_drop_;  // These wait until this primary knows that its copy is the one to serve.
+};
+
+}  // namespace guccho::cluster

@@ -1,0 +1,133 @@
+// A majority of the voters decides a claim.
+//
+// A voter that holds a claim elects no replica of its two nodes. A voter that has voted for such a replica accepts no
+// claim until it hears the outcome. So either the move comes first and the winner knows of it, or the election comes
+// first and the claim is never decided.
+#include <fmt/core.h>
+
+#include "node/cluster/election/election.h"
+#include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/moves/slot_moves.h"
+#include "node/cluster/ownership/slot_ownership.h"
+#include "node/cluster/voters/voters.h"
+
+namespace guccho::cluster {
+namespace {
+
+constexpr Millis kAskForClaimAgain{100};
+// Any other holder of a claim leaves the asking to the source for this long.
+constexpr Millis kHolderWaits{300};
+
+bool is_replica_in(const bus::Claim& claim, const Node& node) {
+  return node.primary != nullptr && (node.primary->id == claim.from || node.primary->id == claim.to);
+}
+
+}  // namespace
+
+Round& SlotMoves::round_of(const bus::Claim& claim) {
+  const auto found = std::ranges::find(rounds_, claim, &Round::subject);
+  return found != rounds_.end() ? *found : rounds_.emplace_back(Round(*this, claim, now() + kHolderWaits));
+}
+
+bool SlotMoves::has_ended(const bus::Claim& claim) const {
+  return !acceptor_->is_open(claim) && !acceptor_->is_partly_lost(claim);
+}
+
+void SlotMoves::drop_claim(const bus::Claim& claim) {
+  acceptor_->drop_claim(claim);
+  std::erase_if(rounds_, [&](const Round& round) { return round.subject() == claim; });
+  if (claim.from == self_->id) answer_hand_over(claim);
+}
+
+// The target may have become a voter by these slots, so the announcement carries the promises of the majority.
+void SlotMoves::announce(const Round& round) {
+  const bus::Claim& claim = round.subject();
+  SlotSet slots = SlotSet::of(claim.moved);
+  step_->notice(fmt::format("A majority has confirmed that slots {} pass from {} to {} in epoch {}", slots.str(),
+                            claim.from.view(), claim.to.view(), claim.epoch.value));
+  slots |= SlotSet::of(claim.kept);
+  slots_->learn_owners({.owners = {{claim.epoch, claim.to, std::make_shared<const SlotSet>(slots)}}});
+  bus::Ledger ledger = acceptor_->ledger();
+  ledger.claims.insert(ledger.claims.end(), round.told().claims.begin(), round.told().claims.end());
+  ledger.votes.insert(ledger.votes.end(), round.told().votes.begin(), round.told().votes.end());
+  if (claim.to == self_->id) acceptor_->inherit_promises(ledger);
+  for (const Node* n : *nodes_) {
+    if (n != self_ && n->version.knows_claims())
+      links_->send(*n, bus::MessageType::kClaim, bus::ClaimBody{.claim = claim, .ledger = ledger});
+  }
+}
+
+// The replicas of the two nodes are asked too, so that a candidate among them gives way.
+void SlotMoves::ask_voters(Round& round) {
+  const bus::Claim& claim = round.subject();
+  // If all voters of a large cluster asked each other whenever the source is slow, they would make it slower still.
+  const Node* source = nodes_->find(claim.from);
+  const bool leaves_it_to_source =
+      gossip_->is_flat() && source != nullptr && source != self_ && links_->is_reachable(*source);
+  const Millis patience = leaves_it_to_source ? failures_->timeout() : Millis(0);
+  if (now() >= round.ask_at() + patience) {
+    round.ask_again_at(now() + failures_->repeat_period(kAskForClaimAgain));
+    for (const Node* n : *nodes_) {
+      if (n != self_ && (voters_->is_voter(*n) || is_replica_in(claim, *n)))
+        links_->send_claim(*n, bus::ClaimBody::Step::kAsk, claim);
+    }
+  }
+  step_->wake_at(round.ask_at() + patience);
+}
+
+void SlotMoves::pursue(const bus::Claim& claim) {
+  if (has_ended(claim)) return drop_claim(claim);
+  if (!files_->can_save()) return;
+  const std::optional<Objection> objection = acceptor_->judge(Proposal::of_claim(claim));
+  const bool is_void = objection && objection->is_final();
+  if (is_void) acceptor_->refuse_for_good(claim);
+  // The source needs the refusal of half of the voters, since it then serves the slots again.
+  if (is_void && claim.from != self_->id) return drop_claim(claim);
+  Round& round = round_of(claim);
+  if (round.is_lost(is_void)) return drop_claim(claim);
+  if (is_void || !round.is_won(!objection)) return ask_voters(round);
+  announce(round);
+  drop_claim(claim);
+}
+
+void SlotMoves::review() {
+  for (const bus::Claim& claim : std::vector(acceptor_->claims())) pursue(claim);
+  // CLUSTER RESET forgets the claims.
+  if (hand_over_ && acceptor_->claim_about(self_->id) == nullptr) {
+    step_->emit(Reply{*std::exchange(hand_over_, std::nullopt),
+                      refuse(Refusal::Kind::kWrongRole, "ERR This node has left the cluster")});
+  }
+  if (is_arriving()) review_arrival();
+}
+
+bus::ClaimBody::Step SlotMoves::judge(const bus::Claim& claim) {
+  using enum bus::ClaimBody::Step;
+  if (has_ended(claim) || !files_->can_save()) return kNews;
+  const Proposal proposal = Proposal::of_claim(claim);
+  if (const std::optional<Objection> objection = acceptor_->judge(proposal); objection && objection->is_final()) {
+    step_->mark(Mark::kClaimRefused);
+    acceptor_->refuse_for_good(claim);
+    return kRefused;
+  }
+  if (is_replica_in(claim, *self_)) election_->give_way_to_claim();
+  return voters_->is_voter(*self_) && !acceptor_->agree(proposal) ? kAccepted : kNews;
+}
+
+void SlotMoves::on_claim_request(const Node& sender, const bus::Claim& claim) {
+  note_claim_of_primary(claim);
+  links_->send_claim(sender, judge(claim), claim);
+}
+
+void SlotMoves::on_claim_answer(const Node& sender, const bus::Message& m) {
+  const bus::Claim& claim = std::get<bus::ClaimBody>(m.body).claim;
+  if (acceptor_->holds(claim)) round_of(claim).note_answer(sender, m);
+}
+
+void SlotMoves::close_votes(const NodeId& candidate, CurrentEpoch epoch) {
+  for (Round& round : rounds_) round.close_votes(candidate, epoch);
+}
+
+}  // namespace guccho::cluster

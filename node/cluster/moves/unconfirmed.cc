@@ -1,0 +1,107 @@
+// The switch of release 0.1.0, which is used only beside a node that knows no claims. The target takes the slots
+// without asking the voters, so a failover at that moment can lose writes.
+#include <fmt/core.h>
+
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/gossip/gossip.h"
+#include "node/cluster/leftovers/leftovers.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/moves/slot_moves.h"
+#include "node/cluster/ownership/slot_ownership.h"
+
+namespace guccho::cluster {
+namespace {
+
+// A replica that has not confirmed the new slots by then counts as unable to take over.
+constexpr Millis kReplicaPatience{1000};
+
+}  // namespace
+
+Answer SlotMoves::handle(const request::ReceiveSlots& r) {
+  if (r.slots.empty()) {
+    leftovers_->note_ended_move(std::exchange(receiving_, {}).slots);
+    return publish_change();
+  }
+  if (const auto source = prepare_import(r.slots, r.from); !source) return std::unexpected(source.error());
+  receiving_ = {r.slots, r.from};
+  // Only a step of this node can complete this switch. So after a crash, the keys here are mere copies.
+  leftovers_->note_ended_move(r.slots);
+  files_->save_now();
+  tell_replicas();
+  return publish_change();
+}
+
+Answer SlotMoves::handle(const request::ClaimReceived& r) {
+  const auto source = other_primary(r.from);
+  if (!source) return std::unexpected(source.error());
+  SlotSet missing = r.slots;
+  if (receiving_.peer != r.from || !(missing -= receiving_.slots).empty())
+    return refuse(Refusal::Kind::kSlotNotMoving, "ERR These slots are not being received");
+  // A replica with newer data may have replaced the source.
+  if (const auto slot = slots_->first_not_of(*source, r.slots))
+    return refuse(Refusal::Kind::kWrongOwner,
+                  fmt::format("ERR {} does not own slot {} any more", r.from.view(), slot->value));
+  slots_->assign_without_vote(r.slots, *self_);
+  slots_->outbid_all(0);
+  receiving_ = {};
+  leftovers_->note_received(r.slots);
+  gossip_->broadcast_pong();
+  tell_replicas();
+  return "OK";
+}
+
+Answer SlotMoves::handle(const request::GiveSlots& r) {
+  const auto target = other_primary(r.to);
+  if (!target) return std::unexpected(target.error());
+  const SlotSet wrong = SlotSet::where([&](Slot s) {
+    const bool is_leaving = slots_->owner(s) == self_ && leaving_.slots.contains(s) && leaving_.peer == r.to;
+    return r.slots.contains(s) && slots_->owner(s) != *target && !is_leaving;
+  });
+  if (!wrong.empty())
+    return refuse(Refusal::Kind::kSlotNotMoving,
+                  fmt::format("ERR Slot {} is not leaving for {}", wrong.ranges().front().first.value, r.to.view()));
+  const bool had_slots = self_->owns_slots();
+  slots_->assign_without_vote(r.slots, **target);
+  leaving_ = {};
+  leftovers_->note_ended_move(r.slots);
+  tell_replicas();
+  files_->save_soon();  // The new owner has the change on its disk.
+  if (had_slots) follow_if_emptied(**target);
+  return publish_change();
+}
+
+// The target has failed, and may have taken the slots first. The new epoch outweighs its claim if it returns.
+Answer SlotMoves::handle(const request::KeepSlots& r) {
+  if (self_->is_replica()) return refuse(Refusal::Kind::kWrongRole, "ERR This node is a replica");
+  if (const auto slot = slots_->first_not_of(self_, r.slots))
+    return refuse(Refusal::Kind::kWrongOwner, fmt::format("ERR This node does not own slot {}", slot->value));
+  leaving_ = {};
+  slots_->outbid_all(1);
+  gossip_->broadcast_pong();
+  return publish_change();
+}
+
+// A replica that took over without knowing the change would leave new slots without an owner, or take back old ones.
+void SlotMoves::answer_when_known(RequestId request, std::string text) {
+  for (const Node* replica : self_->replicas) misses_our_slots_[*replica] = true;
+  gossip_->ping_replicas();
+  delayed_replies_.push_back({request, std::move(text), now() + kReplicaPatience});
+  send_delayed_replies();
+}
+
+void SlotMoves::note_replica_knows_slots(const Node& replica) {
+  if (std::exchange(misses_our_slots_[replica], false)) send_delayed_replies();
+}
+
+void SlotMoves::send_delayed_replies() {
+  const auto is_behind = [&](const Node* replica) {
+    return links_->is_reachable(*replica) && misses_our_slots_[*replica];
+  };
+  std::erase_if(delayed_replies_, [&](const DelayedReply& reply) {
+    if (now() < reply.until && self_->is_primary() && std::ranges::any_of(self_->replicas, is_behind)) return false;
+    step_->emit(Reply{reply.request, reply.text});
+    return true;
+  });
+}
+
+}  // namespace guccho::cluster

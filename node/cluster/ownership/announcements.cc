@@ -1,0 +1,214 @@
+// Takes in what peers say about the owners of slots, and acts when this node's shard loses slots.
+#include <fmt/core.h>
+
+#include "node/cluster/copy/local_copy.h"
+#include "node/cluster/files/state_files.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
+#include "node/cluster/leftovers/leftovers.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/moves/slot_moves.h"
+#include "node/cluster/ownership/slot_ownership.h"
+#include "node/cluster/recovery/recovery.h"
+#include "node/cluster/roles/role_changes.h"
+
+namespace guccho::cluster {
+namespace {
+
+// By then, every node that claims the slot has been heard several times.
+constexpr Millis kUnassignedAfter{5000};
+
+// A candidate's heartbeat can be read after the news of its win, and would then take its slots away again. Such a
+// heartbeat has an older epoch than the win, or the same epoch and the flag `stands`.
+bool is_from_before_its_election(const Node& sender, const bus::Header& h) {
+  return h.primary && sender.is_primary() &&
+         h.current_epoch.value < sender.config_epoch.value + (h.own && h.own->stands ? 1 : 0);
+}
+
+}  // namespace
+
+// A slot owner whose volume has returned from a snapshot may call itself a replica of its predecessor.
+bool SlotOwnership::has_forgotten_its_election(const Node& sender, const bus::Header& h) const {
+  if (!h.primary || h.config_epoch > sender.config_epoch) return false;
+  const Node* named = nodes_->find(*h.primary);
+  return (named != nullptr && named->primary == &sender) || (h.slots != nullptr && h.slots->intersects(*of(sender)));
+}
+
+bool SlotOwnership::screen_heartbeat(const Node& sender, const bus::Header& h) {
+  // A sender with old files is told what it has forgotten. A late heartbeat only causes a needless UPDATE.
+  if (sender.owns_slots() && sender_version(h).knows_histories()) {
+    const bool is_rolled_back = has_forgotten_its_election(sender, h);
+    if (is_rolled_back || (!h.primary && h.config_epoch < sender.config_epoch)) send_update(sender, sender);
+    if (is_rolled_back) return false;
+  }
+  if (is_from_before_its_election(sender, h)) return false;
+  // A replaced primary may be heard before its successor. Its header then has the successor's epoch and slots, and
+  // counts as an UPDATE. Otherwise the slots would have no owner in between.
+  if (h.primary && sender.owns_slots() && h.slots != nullptr && h.config_epoch > sender.config_epoch)
+    on_update({h.config_epoch, *h.primary, h.slots});
+  return true;
+}
+
+// A primary's new epoch must not count without its slots, since it would lend weight to slots that it has given away.
+void SlotOwnership::on_other_message(const Node& sender, const bus::Header& h) {
+  const bool is_primary = sender.is_primary() || ((h.flags & bus::kFlagPrimary) != 0 && h.slots != nullptr);
+  if (is_primary && !h.primary && sender_version(h).knows_claims()) on_update({h.config_epoch, sender.id, h.slots});
+}
+
+// This is the rule for all announcements. A slot passes to a greater epoch than its owner's. An unclaimed slot also
+// passes to a greater epoch than the last one in which its owner claimed it, and after a node timeout to any epoch.
+bool SlotOwnership::may_take(Slot slot, ConfigEpoch epoch) const {
+  if (owner(slot) == nullptr || owner(slot)->config_epoch < epoch) return true;
+  const auto note = unclaimed_.find(slot.value);
+  return note != unclaimed_.end() &&
+         (epoch > note->second.claimed_in || now() - note->second.since > config_.node_timeout);
+}
+
+SlotOwnership::Taken SlotOwnership::take(const Node& claimant, ConfigEpoch epoch, const SlotSet& claimed) {
+  Taken taken;
+  claimed.for_each([&](Slot s) {
+    const Node* before = owner(s);
+    if (before == &claimant || !may_take(s, epoch)) return;
+    const SlotMoves::Cause cause = moves_->on_new_owner(s, claimant);
+    if (before != nullptr && before != self_ && before->slot_count == 1) taken.emptied.push_back(before->id);
+    if (before == self_ && cause != SlotMoves::Cause::kWholeMove) taken.from_self_without_move.insert(s);
+    if (before == &self_->shard_primary()) {
+      taken.from_shard.insert(s);
+      // After a move, the new owner's files have the change, and they outweigh this node's.
+      if (cause == SlotMoves::Cause::kUnexpected) files_->save_now();
+    } else if (before != nullptr) {
+      taken.from_other_shards = true;
+    }
+    // As a replica, the claimant has told its primary's epoch, which must not lend weight to a late claim of its own.
+    if (!claimant.owns_slots()) nodes_->set_config_epoch(claimant, epoch);
+    set_owner(s, &claimant);
+    if (epoch < compared_in_[claimant]) unclaimed_.emplace(s.value, Unclaimed{now(), epoch});  // The message is late.
+    files_->note_news();
+  });
+  return taken;
+}
+
+void SlotOwnership::on_shard_lost_slots(const Node& claimant, ConfigEpoch epoch, const Taken& taken,
+                                        bool took_only_ours) {
+  const Node& primary = self_->shard_primary();
+  const Node* next = nodes_->successor_of(primary);
+  if (next == nullptr && (config_.allow_replica_migration || took_only_ours)) next = &claimant;
+  const bool follows_next = !primary.owns_slots() && next != nullptr;
+  const bool is_by_move = moves_->on_shard_lost_slots(claimant, taken.from_shard, follows_next);
+  if (follows_next) {
+    step_->log(LogLevel::kWarning,
+               fmt::format("This shard's last slot is gone: becoming a replica of {}", next->id.view()));
+    if (taken.from_other_shards && next == &claimant && !is_by_move) copy_->note_gained_slots(epoch);
+    return roles_.follow(*next, "it took over our slots with a newer epoch");
+  }
+  if (taken.from_self_without_move.empty()) return;
+  // A successor has probably given the other slots away. This node may have to replace it before the next sync.
+  if (claimant.shard_id == self_->shard_id) return leftovers_->keep_as_spare(taken.from_self_without_move);
+  leftovers_->drop_keys(taken.from_self_without_move);
+}
+
+void SlotOwnership::rebind(const Node& claimant, ConfigEpoch epoch, const SlotSet& claimed) {
+  const Taken taken = take(claimant, epoch, claimed);
+  if (!taken.from_self_without_move.empty()) in_sync_->note_lost_slots();
+  for (const NodeId& id : taken.emptied) moves_->replace_peer(id, claimant.id);
+  if (taken.from_other_shards && &claimant == self_->primary) copy_->note_gained_slots(epoch);
+  if (taken.from_shard.empty()) return roles_.follow_primary_of_primary();
+  on_shard_lost_slots(claimant, epoch, taken, taken.from_shard.size() == claimed.size());
+}
+
+// A slot that its owner leaves out has been given away, although this node has not heard to whom. Clients are still
+// sent to the old owner, as in Redis. But no UPDATE names that owner, since it would take the slot from the real one.
+void SlotOwnership::note_unclaimed(const Node& node, ConfigEpoch epoch, const std::shared_ptr<const SlotSet>& claimed) {
+  if (epoch != node.config_epoch) return;  // The message is late.
+  const Unclaimed note{.since = now(), .claimed_in = std::exchange(compared_in_[node], epoch)};
+  if (!node.owns_slots()) return;
+  SlotSet given_up = *of(node);
+  if (claimed != nullptr) given_up -= *claimed;
+  std::erase_if(unclaimed_, [&](const auto& entry) {
+    return owners_[entry.first] == &node && !given_up.contains(Slot(entry.first));
+  });
+  given_up.for_each([&](Slot s) {
+    if (moves_->is_importing_by_key(s) || !unclaimed_.emplace(s.value, note).second) return;
+    step_->log(LogLevel::kVerbose,
+               fmt::format("Slot {} is not claimed by its owner {} any more", s.value, node.id.view()));
+  });
+}
+
+void SlotOwnership::send_update(const Node& to, const Node& about) {
+  links_->send(to, bus::MessageType::kUpdate, bus::UpdateBody{about.config_epoch, about.id, claimed_by(about)});
+}
+
+void SlotOwnership::correct_old_claims(const Node& sender, const bus::Header& h) {
+  std::vector<const Node*> told;
+  h.slots->for_each([&](Slot s) {
+    const Node* real = owner(s);
+    if (real == nullptr || real == &sender || real->config_epoch <= h.config_epoch || is_unclaimed(s)) return;
+    if (std::ranges::count(told, real) != 0) return;
+    told.push_back(real);
+    step_->log(LogLevel::kVerbose, fmt::format("Node {} has an outdated claim: telling it that {} is the owner",
+                                               sender.id.view(), real->id.view()));
+    send_update(sender, *real);
+  });
+}
+
+// Only a primary's list changes owners. A replica's list only shows whether the replica needs an UPDATE.
+void SlotOwnership::on_heartbeat(const Node& sender, const bus::Header& h) {
+  const Node* primary = sender.is_primary() ? &sender : sender.primary;
+  if (primary == nullptr) return;
+  const auto known = of(*primary);
+  const bool is_as_known = known == h.slots || (known != nullptr && h.slots != nullptr && *known == *h.slots);
+  if (is_as_known) {
+    if (primary == self_) moves_->note_replica_knows_slots(sender);
+    cache_[*primary].slots = h.slots;  // The next heartbeat then compares two equal pointers.
+  } else if (h.slots != nullptr) {
+    if (sender.is_primary()) rebind(sender, h.config_epoch, *h.slots);
+    if (sender.slot_count == h.slots->size() && owns_all(sender, *h.slots)) cache_[sender].slots = h.slots;
+    correct_old_claims(sender, h);
+  } else if (primary != &sender && primary->config_epoch > h.config_epoch) {
+    links_->send_claim(sender, bus::ClaimBody::Step::kNews);  // The replica has missed its primary's first slots.
+  }
+  if (sender.is_primary() && (!is_as_known || !unclaimed_.empty())) {
+    note_unclaimed(sender, h.config_epoch, h.slots);
+  } else if (sender.is_primary()) {
+    compared_in_[sender] = std::max(compared_in_[sender], h.config_epoch);
+  }
+  if (&sender == self_->primary) roles_.follow_primary_of_primary();
+}
+
+void SlotOwnership::on_update(const bus::UpdateBody& body) {
+  const Node* node = nodes_->find(body.node);
+  if (node == nullptr || node->config_epoch >= body.config_epoch) return;
+  if (node == self_) {
+    if (self_->is_replica()) return recovery_->resume_forgotten_role(body);
+    // The source of a move may tell the target of the decision before the voters do.
+    return moves_->is_arriving() ? moves_->on_own_slots(body) : recovery_->resume_forgotten_slots(body);
+  }
+  if (node->is_replica()) nodes_->make_primary(*node);
+  nodes_->set_config_epoch(*node, body.config_epoch);
+  files_->note_news();
+  if (body.slots != nullptr) rebind(*node, body.config_epoch, *body.slots);
+  note_unclaimed(*node, body.config_epoch, body.slots);
+}
+
+void SlotOwnership::learn_owners(const bus::Ledger& ledger) {
+  for (const bus::UpdateBody& told : ledger.owners)
+    told.node == self_->id ? moves_->on_own_slots(told) : on_update(told);
+  acceptor_->learn_in_sync_sets(ledger);
+}
+
+// The former owner of a slot that nobody claims would redirect clients, perhaps in a circle. But a silent primary may
+// claim the slot, so nothing changes until all primaries answer.
+void SlotOwnership::release_unclaimed() {
+  const Micros limit = std::max(kUnassignedAfter, 2 * config_.node_timeout);
+  if (!has_unclaimed_for(limit) || has_silent_primary()) return;
+  SlotSet released;
+  for (const auto& [slot, note] : unclaimed_) {
+    if (now() - note.since > limit) released.insert(Slot(slot));
+  }
+  step_->log(LogLevel::kWarning, fmt::format("SlotsUnclaimed: no node claims slots {}: they have no owner now. Give "
+                                             "them to one with CLUSTER ADDSLOTS or redis-cli --cluster fix.",
+                                             released.str()));
+  released.for_each([&](Slot s) { set_owner(s, nullptr); });
+  files_->save_now();
+}
+
+}  // namespace guccho::cluster

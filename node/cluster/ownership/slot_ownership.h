@@ -1,0 +1,146 @@
+// Knows the owner of each slot, and is the only class that changes it. docs/internals/slot-ownership.md has the design.
+//
+// States:    a slot is unassigned, owned, or *unclaimed*: its owner's heartbeats no longer list it. Each primary has a
+//            config epoch, and of two primaries that list one slot, the one with the greater epoch owns it.
+// Messages:  each header lists the slots of the sender's shard. UPDATE and ledgers name other owners. AskEpoch and
+//            Granted give a primary a new epoch when two have the same one.
+// Saved:     nodes.conf has the owners and their epochs. This node's own slots and epoch are on disk before it tells
+// them. Waits:     an unclaimed slot becomes unassigned after 5 s or two node timeouts, but only while all primaries
+// answer.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/cluster/acceptor/round.h"
+#include "node/cluster/common/per_node.h"
+#include "node/cluster/context.h"
+#include "node/cluster/persisted.h"
+
+namespace guccho::cluster {
+
+class SlotOwnership : Context {
+ public:
+  using Context::Context;
+
+  // --- the table (table.cc) ---
+  const Node* owner(Slot slot) const { return owners_[slot.value]; }
+  uint16_t assigned() const { return assigned_; }
+  // Returns the first of the slots that has another owner. Null stands for no owner.
+  std::optional<Slot> first_not_of(const Node* node, const SlotSet& slots) const;
+  bool owns_all(const Node& node, const SlotSet& slots) const { return !first_not_of(&node, slots); }
+  // Returns null for a node without slots.
+  std::shared_ptr<const SlotSet> of(const Node& node) const;
+  // The same without the unclaimed slots, which nobody may announce in the node's name.
+  std::shared_ptr<const SlotSet> claimed_by(const Node& node) const;
+  // Returns the node's slots as nodes.conf lists them.
+  std::string_view text_of(const Node& node) const;
+  bool is_unclaimed(Slot slot) const { return unclaimed_.contains(slot.value); }
+  bool has_unclaimed_for(Micros time) const;
+  // Returns true if some of the slots has an owner that claims it in this epoch or a later one.
+  bool has_newer_owner(const SlotSet& slots, ConfigEpoch epoch) const;
+  bool has_silent_primary() const;
+  // Returns the time of the last change of an owner, or of this node's start.
+  Instant changed_at() const { return changed_at_; }
+  void restore(const PersistedData& stored);
+  void note_start() { changed_at_ = now(); }
+  void audit() const;
+
+  // --- owners that peers announce (announcements.cc) ---
+  // Returns false if the heartbeat's role and slots are outdated, and must be ignored.
+  bool screen_heartbeat(const Node& sender, const bus::Header& h);
+  void on_heartbeat(const Node& sender, const bus::Header& h);
+  void on_other_message(const Node& sender, const bus::Header& h);
+  void on_update(const bus::UpdateBody& body);
+  // Also gives the ledger's in-sync sets to the acceptor.
+  void learn_owners(const bus::Ledger& ledger);
+  void release_unclaimed();
+
+  // --- owners that this node changes itself (own_changes.cc) ---
+  // This replica was elected, or was ordered to take over.
+  void inherit_from(const Node& old_primary);
+  // The voters have decided a move to this node.
+  void receive(const SlotSet& slots, ConfigEpoch epoch);
+  // Peers know this node in a later epoch than its files do.
+  void resume(const bus::UpdateBody& told);
+  // A lone node with keys is about to meet another one.
+  void take_all();
+  // No voter confirms this change: CLUSTER SETSLOT NODE, or a move beside an older node.
+  void assign_without_vote(const SlotSet& slots, const Node& node);
+  // The node has become a replica, or is forgotten.
+  void unassign_all(const Node& node);
+  void note_importing(Slot slot) { unclaimed_.erase(slot.value); }
+  Answer handle(const request::AddSlots& r);
+  Answer handle(const request::DelSlots& r);
+  Answer handle(const request::FlushSlots&);
+  void reset();
+
+  // --- config epochs (epochs.cc) ---
+  ConfigEpoch greatest_epoch() const;
+  void observe_epochs(const Node& sender, const bus::Header& h);
+  void take_won_epoch(ConfigEpoch epoch) { nodes_->set_config_epoch(*self_, std::max(self_->config_epoch, epoch)); }
+  // Takes the greatest epoch without a vote. Returns false if this node had it already.
+  bool bump_epoch();
+  // The same for a move beside an older node. With `lead`, it also outbids the next epoch that a peer may have taken.
+  void outbid_all(uint64_t lead);
+  // Returns the proposal that this primary keeps its slots in a new epoch.
+  bus::Claim claim_for_epoch(ConfigEpoch epoch) const;
+  void resolve_collision(const Node& sender, ConfigEpoch epoch);
+  void on_epoch_request(const Node& sender, const bus::Claim& claim);
+  void on_epoch_granted(const Node& sender, const bus::Message& m);
+  Answer handle(const request::SetConfigEpoch& r);
+  Answer handle(const request::BumpEpoch&);
+
+ private:
+  struct Unclaimed {
+    Instant since;
+    ConfigEpoch claimed_in;  // The owner's later epochs do not count for this slot.
+  };
+  struct Cache {
+    std::shared_ptr<const SlotSet> slots;
+    std::string text;
+    bool is_text_valid = false;
+  };
+  // What one announcement has taken from other owners.
+  struct Taken {
+    SlotSet from_shard;
+    SlotSet from_self_without_move;
+    bool from_other_shards = false;
+    std::vector<NodeId> emptied;  // These other nodes have lost their last slot.
+  };
+
+  void set_owner(Slot slot, const Node* node);
+  bool has_newer_owner(Slot slot, ConfigEpoch epoch) const;
+
+  bool has_forgotten_its_election(const Node& sender, const bus::Header& h) const;
+  bool may_take(Slot slot, ConfigEpoch epoch) const;
+  Taken take(const Node& claimant, ConfigEpoch epoch, const SlotSet& claimed);
+  void rebind(const Node& claimant, ConfigEpoch epoch, const SlotSet& claimed);
+  void on_shard_lost_slots(const Node& claimant, ConfigEpoch epoch, const Taken& taken, bool took_only_ours);
+  void note_unclaimed(const Node& node, ConfigEpoch epoch, const std::shared_ptr<const SlotSet>& claimed);
+  void correct_old_claims(const Node& sender, const bus::Header& h);
+  void send_update(const Node& to, const Node& about);
+
+  void take_epoch(ConfigEpoch epoch);
+  void end_collision(ConfigEpoch epoch);
+  bool needs_votes_for_epoch() const;
+  bool grant_epoch(const Node& primary, const bus::Claim& claim);
+  void ask_for_epoch();
+  void count_grants();
+
+  std::array<const Node*, kSlotCount> owners_{};
+  uint16_t assigned_ = 0;
+  Instant changed_at_{};
+  std::map<uint16_t, Unclaimed> unclaimed_;
+  PerNode<ConfigEpoch> compared_in_;  // the epoch of the node's newest list of slots that was compared with the table
+  mutable PerNode<Cache> cache_;
+  std::optional<Round> epoch_round_;
+};
+
+}  // namespace guccho::cluster

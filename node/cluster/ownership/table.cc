@@ -1,0 +1,99 @@
+// Keeps the table consistent with each node's count and bitmap of slots.
+#include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/ownership/slot_ownership.h"
+#include "node/cluster/print.h"
+
+namespace guccho::cluster {
+
+void SlotOwnership::set_owner(Slot slot, const Node* node) {
+  const Node* const before = std::exchange(owners_[slot.value], node);
+  if (before == node) return;
+  unclaimed_.erase(slot.value);
+  before != nullptr ? nodes_->count_slots(*before, -1) : void(++assigned_);
+  node != nullptr ? nodes_->count_slots(*node, 1) : void(--assigned_);
+  for (const Node* affected : {before, node}) {
+    if (affected != nullptr) cache_[*affected] = {};
+  }
+  changed_at_ = now();
+  step_->changes.note_slot(slot, node == nullptr || node == self_ || before == self_ ? Urgency::kNow : Urgency::kSoon);
+}
+
+void SlotOwnership::restore(const PersistedData& stored) {
+  for (const PersistedNode& p : stored.conf.nodes) {
+    const Node* node = nodes_->find(p.id);
+    p.slots.for_each([&](Slot s) { set_owner(s, node); });
+    compared_in_[*node] = p.config_epoch;
+  }
+}
+
+std::optional<Slot> SlotOwnership::first_not_of(const Node* node, const SlotSet& slots) const {
+  std::optional<Slot> found;
+  slots.for_each([&](Slot s) {
+    if (!found && owner(s) != node) found = s;
+  });
+  return found;
+}
+
+std::shared_ptr<const SlotSet> SlotOwnership::of(const Node& node) const {
+  if (!node.owns_slots()) return nullptr;
+  auto& slots = cache_[node].slots;
+  if (!slots) slots = std::make_shared<const SlotSet>(SlotSet::where([&](Slot slot) { return owner(slot) == &node; }));
+  return slots;
+}
+
+std::shared_ptr<const SlotSet> SlotOwnership::claimed_by(const Node& node) const {
+  auto slots = of(node);
+  if (slots == nullptr || unclaimed_.empty()) return slots;
+  auto claimed = std::make_shared<SlotSet>(*slots);
+  for (const auto& [slot, note] : unclaimed_) claimed->erase(Slot(slot));
+  return claimed;
+}
+
+// The file has one epoch for all slots of a node. So it leaves out a slot that the node gave up in an earlier epoch,
+// which would outweigh the claim of its real owner after a restart.
+std::string_view SlotOwnership::text_of(const Node& node) const {
+  SlotSet given_up;
+  for (const auto& [slot, note] : unclaimed_) {
+    if (owner(Slot(slot)) == &node && note.claimed_in < node.config_epoch) given_up.insert(Slot(slot));
+  }
+  Cache& cache = cache_[node];
+  if (!cache.is_text_valid || !given_up.empty()) {
+    SlotSet slots = node.owns_slots() ? *of(node) : SlotSet();
+    cache.text = print_ranges((slots -= given_up).ranges());
+    cache.is_text_valid = given_up.empty();
+  }
+  return cache.text;
+}
+
+bool SlotOwnership::has_unclaimed_for(Micros time) const {
+  return std::ranges::any_of(unclaimed_, [&](const auto& entry) { return now() - entry.second.since > time; });
+}
+
+// The source of a move may have a greater epoch by now, but it does not claim the moved slots any more.
+bool SlotOwnership::has_newer_owner(Slot slot, ConfigEpoch epoch) const {
+  return owner(slot) != nullptr && owner(slot)->config_epoch >= epoch && !is_unclaimed(slot);
+}
+
+bool SlotOwnership::has_newer_owner(const SlotSet& slots, ConfigEpoch epoch) const {
+  bool found = false;
+  slots.for_each([&](Slot s) { found |= has_newer_owner(s, epoch); });
+  return found;
+}
+
+bool SlotOwnership::has_silent_primary() const {
+  return std::ranges::any_of(*nodes_, [&](const Node* n) {
+    return n->is_peer() && n->is_primary() &&
+           (!links_->is_reachable(*n) || now() - failures_->heard_at(*n) > config_.node_timeout);
+  });
+}
+
+void SlotOwnership::audit() const {
+  size_t counted = 0;
+  for (const Node* n : *nodes_) counted += n->slot_count;
+  require(counted == assigned_, "each assigned slot counts for one known node");
+  require(unclaimed_.empty() || owner(Slot(unclaimed_.begin()->first)) != nullptr, "an unclaimed slot has an owner");
+  require(self_->is_primary() || !self_->owns_slots(), "a replica owns no slots");
+}
+
+}  // namespace guccho::cluster
