@@ -27,16 +27,12 @@ class Links;
 class LocalCopy;
 class ManualFailover;
 class Membership;
-class NodeRequests;
 class Packets;
-class Presence;
 class Recovery;
 class Reelection;
-class ReplicaMigration;
 class Reports;
 class Requests;
-class RoleChanges;
-class ShardWaits;
+class Roles;
 class SlotMoves;
 class SlotOwnership;
 class Snapshots;
@@ -44,7 +40,6 @@ class StateFiles;
 class StepCheck;
 class StepDown;
 class Voters;
-struct ServiceState;
 
 struct Context {
   template <class T>
@@ -76,22 +71,17 @@ struct Context {
   Pointer<InSyncReplicas> in_sync_;
   Pointer<LocalCopy> copy_;
   Pointer<Recovery> recovery_;
+  Pointer<Roles> roles_;
+  Pointer<Availability> availability_;
 
   // No protocol owns these parts and rules yet.
-  RoleChanges& roles_;
-  ReplicaMigration& replica_migration_;
-  Presence& presence_;
-  Availability& availability_;
-  ShardWaits& shard_waits_;
   GossipIntake& intake_;
   ClaimMessages& claim_messages_;
   Packets& packets_;
   Reports& reports_;
-  NodeRequests& node_requests_;
   Requests& requests_;
   Snapshots& snapshots_;
   StepCheck& step_check_;
-  ServiceState& service_;
 };
 
 }  // namespace guccho::cluster

@@ -1,12 +1,14 @@
 // All state of one node. Only member.cc sees it.
 #pragma once
 
+#include <utility>
+
 #include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/availability/availability.h"
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/dispatch/claim_messages.h"
 #include "node/cluster/dispatch/dispatcher.h"
 #include "node/cluster/dispatch/gossip.h"
-#include "node/cluster/dispatch/node_requests.h"
 #include "node/cluster/dispatch/packet.h"
 #include "node/cluster/dispatch/reports.h"
 #include "node/cluster/dispatch/requests.h"
@@ -17,9 +19,6 @@
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
-#include "node/cluster/health/absence.h"
-#include "node/cluster/health/shard_wait.h"
-#include "node/cluster/health/state.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/leftovers/leftovers.h"
@@ -29,17 +28,19 @@
 #include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/reelection/reelection.h"
-#include "node/cluster/roles/replica_migration.h"
-#include "node/cluster/roles/role_changes.h"
-#include "node/cluster/state/core_state.h"
+#include "node/cluster/roles/roles.h"
 #include "node/cluster/step_down/step_down.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
 
-struct Core : CoreState {
-  using CoreState::CoreState;
+struct Core {
+  Core(Config settings, const PersistedData& stored, Rng rng)
+      : config(std::move(settings)), step{.rng = rng}, nodes(step, stored) {}
 
+  Config config;
+  CurrentStep step;
+  NodeTable nodes;
   StateFiles files{*this};
   Membership membership{*this};
   Links links{*this};
@@ -58,16 +59,12 @@ struct Core : CoreState {
   InSyncReplicas in_sync{*this};
   LocalCopy copy{*this};
   Recovery recovery{*this};
-  RoleChanges roles{*this};
-  ReplicaMigration replica_migration{*this};
-  Presence presence{*this};
+  Roles roles{*this};
   Availability availability{*this};
-  ShardWaits shard_waits{*this};
   GossipIntake intake{*this};
   ClaimMessages claim_messages{*this};
   Packets packets{*this};
   Reports reports{*this};
-  NodeRequests node_requests{*this};
   Requests requests{*this};
   Snapshots snapshots{*this};
   StepCheck step_check{*this};

@@ -35,20 +35,15 @@ Context::Context(Core& core)
       in_sync_(&core.in_sync),
       copy_(&core.copy),
       recovery_(&core.recovery),
-      roles_(core.roles),
-      replica_migration_(core.replica_migration),
-      presence_(core.presence),
-      availability_(core.availability),
-      shard_waits_(core.shard_waits),
+      roles_(&core.roles),
+      availability_(&core.availability),
       intake_(core.intake),
       claim_messages_(core.claim_messages),
       packets_(core.packets),
       reports_(core.reports),
-      node_requests_(core.node_requests),
       requests_(core.requests),
       snapshots_(core.snapshots),
-      step_check_(core.step_check),
-      service_(core.service) {}
+      step_check_(core.step_check) {}
 
 PersistedState PersistedState::fresh(const NodeId& self) {
   PersistedData data{.fresh = true};

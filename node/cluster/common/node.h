@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -60,12 +59,6 @@ struct Node {
   bus::HistoryInfo told;
   Instant told_at{};
 
-  // --- No protocol owns these yet. ---
-  mutable uint64_t pings_sent = 0;
-  mutable uint64_t pongs_received = 0;
-  mutable uint64_t asked_ping = 0;
-  mutable CurrentEpoch epoch_answered;
-  mutable std::optional<Instant> orphaned_since;
   mutable NodeIndex view_index = kNoNode;
 
   bool has(uint16_t flag) const { return (flags & flag) != 0; }
@@ -112,16 +105,6 @@ inline uint64_t short_name(const NodeId& id) {
 
 inline bool has_announced_move(const Node& source, const Node& target) {
   return source.told.move_target == short_name(target.id);
-}
-
-inline void on_new_link(const Node& node) {
-  if (node.pongs_received < node.asked_ping) node.asked_ping = node.pings_sent + 1;
-  node.pongs_received = node.pings_sent;
-}
-
-inline void on_pong_of_link(const Node& node, const bus::Header& h) {
-  if (node.pongs_received < node.pings_sent) ++node.pongs_received;
-  node.epoch_answered = h.current_epoch;
 }
 
 }  // namespace guccho::cluster

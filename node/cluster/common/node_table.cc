@@ -132,7 +132,7 @@ void NodeTable::set_primary_of(const Node& replica, const Node* primary) {
   if (primary != nullptr) {
     insert_sorted(edit(*primary).replicas, &replica);
     ++edit(*primary).replicas_gained;
-    primary->orphaned_since.reset();
+
     edit(replica).primary_at_start = primary->primary_at_start;
     change_flags(*primary, 0, bus::kFlagMigrateTo);
   }

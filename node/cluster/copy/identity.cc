@@ -1,10 +1,10 @@
 // Keeps the record of whose data this node holds, through restarts and changes of its role.
+#include "node/cluster/availability/availability.h"
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/leftovers/leftovers.h"
 #include "node/cluster/moves/slot_moves.h"
-#include "node/cluster/state/service_state.h"
 
 namespace guccho::cluster {
 
@@ -117,7 +117,7 @@ void LocalCopy::note_outdated(ConfigEpoch epoch) {
 // A move ends only after each replica of its target has stored the keys. So if a restarted replica hears of a move for
 // the first time, its volume has probably returned from a snapshot.
 void LocalCopy::note_gained_slots(ConfigEpoch epoch) {
-  const bool has_run_with_shard = linked_until_ || service_.served_until;
+  const bool has_run_with_shard = linked_until_ || availability_->served_until();
   if (!has_run_with_shard && !held_.source.is_null()) note_outdated(epoch);
 }
 

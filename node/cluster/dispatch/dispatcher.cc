@@ -2,6 +2,7 @@
 #include "node/cluster/dispatch/dispatcher.h"
 
 #include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/availability/availability.h"
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/dispatch/packet.h"
 #include "node/cluster/dispatch/reports.h"
@@ -13,9 +14,6 @@
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
-#include "node/cluster/health/absence.h"
-#include "node/cluster/health/shard_wait.h"
-#include "node/cluster/health/state.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/leftovers/leftovers.h"
@@ -25,7 +23,7 @@
 #include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/reelection/reelection.h"
-#include "node/cluster/roles/replica_migration.h"
+#include "node/cluster/roles/roles.h"
 #include "node/cluster/step_down/step_down.h"
 #include "node/cluster/voters/voters.h"
 
@@ -79,7 +77,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
  }
 
  void Dispatcher::on_event(const Tick&) {
-   presence_.note_tick();
+   availability_->note_tick();
    gossip_->tick();
    gossip_->ping_at_random();
    visit_peers();
@@ -91,13 +89,13 @@ void deliver(const Kind& event, Receivers&... receivers) {
    moves_->tick();
 
    acceptor_->drop_outdated();
-   shard_waits_.review();
+   availability_->review_shard_wait();
    if (now() - reminded_at_ >= config_.node_timeout) {
      reminded_at_ = now();
      reelection_->tell_of_failed_candidates();
      in_sync_->ask_for_missed_set();
    }
-   replica_migration_.look_for_orphans();
+   roles_->tick();
  }
 
  void Dispatcher::on_event(const LinkEstablished& e) {
@@ -136,7 +134,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
 
  template <class Kind>
  void Dispatcher::on_event(const Kind& e) {
-   deliver(e, *step_down_, *links_, *gossip_, (packets_), (requests_), (reports_), *copy_, *moves_, (presence_),
+   deliver(e, *step_down_, *links_, *gossip_, (packets_), (requests_), (reports_), *copy_, *moves_, *availability_,
            *files_);
  }
 
@@ -151,7 +149,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
    step_down_->review();
    election_->review();
    reelection_->review();
-   presence_.check_presence();
+   availability_->review_presence();
    leftovers_->review();
    copy_->review_root();
    in_sync_->review();
@@ -177,7 +175,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
        event);
    review();
    const bool is_tick = std::holds_alternative<Tick>(event);
-   if (is_tick || step_->changes.urgency() >= Urgency::kSoon) availability_.update();
+   if (is_tick || step_->changes.urgency() >= Urgency::kSoon) availability_->update();
    snapshots_.publish_if_due(is_tick);
    files_->end_step();
    step_check_.check(before);

@@ -2,6 +2,7 @@
 #include "node/cluster/dispatch/packet.h"
 
 #include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/availability/availability.h"
 #include "node/cluster/dispatch/claim_messages.h"
 #include "node/cluster/dispatch/gossip.h"
 #include "node/cluster/election/election.h"
@@ -15,7 +16,7 @@
 #include "node/cluster/moves/slot_moves.h"
 #include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/reelection/reelection.h"
-#include "node/cluster/roles/role_changes.h"
+#include "node/cluster/roles/roles.h"
 #include "node/cluster/step_down/step_down.h"
 #include "node/cluster/voters/voters.h"
 
@@ -56,13 +57,13 @@ void Packets::on_heartbeat(const MessageReceived& e) {
       failures_->on_ping(*sender, e.link);
     }
     if (h.type == MessageType::kPong && e.link == links_->link_of(*sender)) {
-      on_pong_of_link(*sender, h);
+      availability_->on_pong(*sender, h);
       links_->offer_light_frames(*sender);
       if (membership_->may_not_know_us(*sender)) nodes_->touch(*sender);
       failures_->on_pong(*sender);
     }
     if (!outdated) {
-      roles_.on_heartbeat(*sender, h);
+      roles_->on_heartbeat(*sender, h);
       slots_->on_heartbeat(*sender, h);
       close_votes(*sender, h);
       slots_->resolve_collision(*sender, h.config_epoch);

@@ -1,13 +1,13 @@
 // These events mostly change one part, and the rules act on it at the end of the step.
 #include "node/cluster/dispatch/reports.h"
 
+#include "node/cluster/availability/availability.h"
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/moves/slot_moves.h"
 #include "node/cluster/ownership/slot_ownership.h"
-#include "node/cluster/state/service_state.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -30,7 +30,7 @@ void Reports::on_event(const ConfigChanged& e, Config& config) {
 
 void Reports::first_step() {
   step_->started = now();
-  service_.started_as_primary = self_->is_primary() && self_->owns_slots();
+  availability_->start();
   slots_->note_start();
   failures_->start();
   copy_->start();

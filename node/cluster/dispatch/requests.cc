@@ -9,6 +9,7 @@
 #include "node/cluster/moves/slot_moves.h"
 #include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
+#include "node/cluster/roles/roles.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -49,7 +50,7 @@ void Requests::on_event(const ClientRequest& e) {
           const auto begun = moves_->begin_hand_over(e.id, r.claim);
           return begun ? std::nullopt : std::optional<Answer>(std::unexpected(begun.error()));
         } else {
-          return ask_handler(r, *membership_, *failures_, *voters_, *recovery_, node_requests_, *slots_, *moves_,
+          return ask_handler(r, *membership_, *failures_, *voters_, *recovery_, *roles_, *files_, *slots_, *moves_,
                              *manual_failover_);
         }
       },

@@ -2,6 +2,7 @@
 #include "node/cluster/dispatch/snapshot.h"
 
 #include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/availability/availability.h"
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
@@ -12,7 +13,6 @@
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/moves/slot_moves.h"
 #include "node/cluster/ownership/slot_ownership.h"
-#include "node/cluster/state/service_state.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -83,9 +83,9 @@ void Snapshots::publish_view() {
   for (const Node* n : order) v.nodes.push_back(node_view(*n));
   v.current_epoch = acceptor_->current_epoch();
   v.last_vote_epoch = acceptor_->last_vote();
-  v.cluster_ok = service_.state_ok;
+  v.cluster_ok = availability_->is_serving();
   v.lone = membership_->is_lone();
-  v.down_reason = service_.down_reason;
+  v.down_reason = availability_->down_reason();
   v.size = voters_->census().size;
   v.slots_pfail = voters_->census().slots_pfail;
   v.slots_fail = voters_->census().slots_fail;
@@ -94,7 +94,7 @@ void Snapshots::publish_view() {
                   .no_automatic_failover = voters_->no_automatic_failover()};
   v.electorate.is_voter = voters_->is_voter(*self_);
   v.placement = self_->placement;
-  v.shard_waits = service_.shard_waits;
+  v.shard_waits = availability_->shard_wait().value_or("");
   copy_->describe(v);
   v.leftovers = leftovers_->proven();
 

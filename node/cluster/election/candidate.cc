@@ -10,7 +10,7 @@
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/ownership/slot_ownership.h"
-#include "node/cluster/roles/role_changes.h"
+#include "node/cluster/roles/roles.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -136,7 +136,7 @@ void Election::count_votes(const Collecting& attempt) {
   slots_->take_won_epoch(ConfigEpoch(attempt.epoch.value));
   acceptor_->note_win(attempt.epoch);
   step_->count("guccho_cluster_elections_won_total");
-  roles_.take_over("Failover election won: this node is the primary now.");
+  roles_->take_over("Failover election won: this node is the primary now.");
 }
 
 void Election::on_vote(const Node& voter, const bus::Message& m) {

@@ -1,4 +1,5 @@
 // Decides whether a replica may stand for election.
+#include "node/cluster/availability/availability.h"
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/election/election.h"
 #include "node/cluster/failover/manual_failover.h"
@@ -7,7 +8,6 @@
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/ownership/slot_ownership.h"
-#include "node/cluster/state/service_state.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -93,14 +93,14 @@ std::optional<Election::Obstacle> Election::obstacle_of_copy() const {
 }
 
 bool Election::is_former_primary() const {
-  return !copy_->replication().link_up && copy_->held().source == self_->id && service_.served_until;
+  return !copy_->replication().link_up && copy_->held().source == self_->id && availability_->served_until();
 }
 
 // Returns nullopt if this process has never had the shard's newest data.
 std::optional<Instant> Election::last_in_sync() const {
   const ReplicationStatus& status = copy_->replication();
   if (status.link_up) return status.last_interaction;
-  if (is_former_primary()) return service_.served_until;
+  if (is_former_primary()) return availability_->served_until();
   // If the link to a new primary was never up, the copy is as old as the link to its predecessor.
   return status.down_since ? status.down_since : copy_->linked_until();
 }

@@ -9,7 +9,7 @@
 #include "node/cluster/links/links.h"
 #include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
-#include "node/cluster/roles/role_changes.h"
+#include "node/cluster/roles/roles.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -39,7 +39,7 @@ Answer ManualFailover::handle(const request::Failover& r) {
     case Mode::kTakeover:
       step_->log(LogLevel::kWarning, "Manual failover (takeover): taking the slots without a vote.");
       slots_->bump_epoch();
-      roles_.take_over("Manual failover (takeover): this node is the primary now.");
+      roles_->take_over("Manual failover (takeover): this node is the primary now.");
       break;
     case Mode::kForce:
       step_->log(LogLevel::kWarning, "Forced failover: not waiting for the primary.");
@@ -101,7 +101,7 @@ Answer ManualFailover::handle(const request::TakeoverOnProof& r) {
   step_->log(LogLevel::kWarning,
              fmt::format("Taking over from {}: a supervisor has proof of its death.", r.node.view()));
   slots_->bump_epoch();
-  roles_.take_over("Takeover on proof of death: this node is the primary now.");
+  roles_->take_over("Takeover on proof of death: this node is the primary now.");
   if (is_by_vote && voters_->votes_by_list()) voters_->drop_voters(r.ended_voters);
   return "OK";
 }

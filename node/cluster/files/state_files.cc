@@ -64,6 +64,11 @@ void StateFiles::must_save() {
   save_now();
 }
 
+Answer StateFiles::handle(const request::SaveConfig&) {
+  must_save();
+  return "OK";
+}
+
 void StateFiles::restore(const PersistedData& stored) {
   due_.nodes_conf = stored.fresh;
   saved_shards_ = stored.own.shards;

@@ -13,6 +13,7 @@
 #include "node/cluster/context.h"
 #include "node/cluster/files/disk_delay.h"
 #include "node/cluster/persisted.h"
+#include "node/cluster/refusal.h"
 
 namespace guccho::cluster {
 
@@ -54,6 +55,7 @@ class StateFiles : Context {
   void must_save_state_file() { due_.state_file = due_.blocks = true; }
 
   void restore(const PersistedData& stored);
+  Answer handle(const request::SaveConfig&);
   void on_event(const DiskStatus& e);
   void begin_step() { delay_.note_step(now()); }
   // Adds the files that are due to the effects of the step.

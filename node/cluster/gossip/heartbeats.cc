@@ -1,4 +1,5 @@
 // What a heartbeat says about this node, and when one is sent.
+#include "node/cluster/availability/availability.h"
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
@@ -52,7 +53,7 @@ void Gossip::send(LinkId link, bus::MessageType type, const Node* to, bus::PingB
   m.header.message_flags |= bus::kMessageExtensions;  // The flag says that this node can read extensions.
   links_->send(link, std::move(m));
   if (to == nullptr || link != links_->link_of(*to) || type == bus::MessageType::kPong) return;
-  ++to->pings_sent;
+  availability_->note_ping(*to);
   if (type == bus::MessageType::kPing) failures_->note_ping(*to);
 }
 

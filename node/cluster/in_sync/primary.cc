@@ -1,4 +1,5 @@
 // Decides when a replica joins the in-sync set, and when it leaves.
+#include "node/cluster/availability/availability.h"
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
@@ -8,7 +9,6 @@
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/recovery/recovery.h"
-#include "node/cluster/state/service_state.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -78,7 +78,7 @@ void InSyncReplicas::follow_progress(Awaited& replica, bool was_suspended) {
 }
 
 bool InSyncReplicas::keep_gathering(const Entries& entries) {
-  if (service_.down_reason == DownReason::kRejoining) primary_.serves_since = now();
+  if (availability_->down_reason() == DownReason::kRejoining) primary_.serves_since = now();
   if (now() >= primary_.serves_since + kGatherTime) return false;
   step_->wake_at(primary_.serves_since + kGatherTime);
   return std::ranges::any_of(nodes_->shard_peers(*self_), [&](const Node* n) {
@@ -137,7 +137,7 @@ void InSyncReplicas::update_set() {
   if (last != nullptr && last->members == entries) return;
   if (!files_->can_save() || (is_first && keep_gathering(entries))) return;
   // A set that only a minority stores would release no reply, and could keep a good replica from its election.
-  if (service_.absence.active || !voters_->reaches_quorum()) return;
+  if (availability_->is_confirming_presence() || !voters_->reaches_quorum()) return;
   if (drops && !(check_own_port() && check_voters_get_through())) return;
   for (Awaited& a : primary_.awaited) a.was_listed |= lists(entries, a.entry);
   if (is_first) primary_.phase = Phase::kProposed;

@@ -1,6 +1,7 @@
 // Opens a link when it is missing, and replaces one that is stuck.
 #include "node/cluster/links/links.h"
 
+#include "node/cluster/availability/availability.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/incarnations/incarnations.h"
@@ -86,7 +87,7 @@ void Links::on_event(const LinkEstablished& e) {
   peer.state = State::kOpen;
   peer.since = now();
   incarnations_->on_link_open(*node);
-  on_new_link(*node);
+  availability_->on_link_open(*node);
   nodes_->touch(*node);
   step_->changed(Urgency::kRefresh);
   membership_->greet(*node);

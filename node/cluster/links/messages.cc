@@ -1,5 +1,6 @@
 // Makes the header of each message, and sends the messages.
 #include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/availability/availability.h"
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/election/election.h"
 #include "node/cluster/failover/manual_failover.h"
@@ -7,7 +8,6 @@
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/reelection/reelection.h"
-#include "node/cluster/state/service_state.h"
 #include "node/cluster/voters/voter_list.h"
 #include "node/cluster/voters/voters.h"
 
@@ -47,7 +47,7 @@ bus::Header Links::make_header(bus::MessageType type, const Node* to) const {
                 .plain_port = self_->address.other_port,
                 .bus_port = self_->address.bus_port,
                 .flags = static_cast<uint16_t>(self_->flags & kToldFlags),
-                .cluster_ok = service_.state_ok,
+                .cluster_ok = availability_->is_serving(),
                 .own = make_own_header(to)};
   if (&primary != self_) h.primary = primary.id;
   // Release 0.1.0 ignores `stands`, and may read a candidate's heartbeat after the news of its win. With the epoch from

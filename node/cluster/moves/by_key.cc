@@ -9,7 +9,7 @@
 #include "node/cluster/leftovers/leftovers.h"
 #include "node/cluster/moves/slot_moves.h"
 #include "node/cluster/ownership/slot_ownership.h"
-#include "node/cluster/roles/role_changes.h"
+#include "node/cluster/roles/roles.h"
 
 namespace guccho::cluster {
 namespace {
@@ -82,7 +82,7 @@ void SlotMoves::follow_if_emptied(const Node& new_owner) {
   if (self_->owns_slots() || !config_.allow_replica_migration) return;
   step_->log(LogLevel::kWarning,
              fmt::format("This shard's last slot is gone: becoming a replica of {}", new_owner.id.view()));
-  roles_.follow(new_owner, "our last slot went to it");
+  roles_->follow(new_owner, "our last slot went to it");
 }
 
 Answer SlotMoves::handle(const request::SetSlotNode& r) {

@@ -1,6 +1,7 @@
 // The source's side of a move.
 #include <fmt/core.h>
 
+#include "node/cluster/availability/availability.h"
 #include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
@@ -10,7 +11,6 @@
 #include "node/cluster/moves/slot_moves.h"
 #include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
-#include "node/cluster/state/service_state.h"
 #include "node/cluster/voters/voters.h"
 #include "node/cluster/whole_slots.h"
 
@@ -97,7 +97,8 @@ Status SlotMoves::check_hand_over(const bus::Claim& claim) const {
     return fail("The slots or the target have changed since the move began");
   if (acceptor_->claim_about(self_->id) != nullptr) return fail("An earlier move of slots is not decided yet");
   if (manual_failover_->is_running()) return fail("This node hands its slots to a replica");
-  if (service_.absence.active || recovery_->is_awaiting_takeover()) return fail("This node may have been replaced");
+  if (availability_->is_confirming_presence() || recovery_->is_awaiting_takeover())
+    return fail("This node may have been replaced");
   return check_voters(claim);
 }
 

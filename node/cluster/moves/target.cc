@@ -2,6 +2,7 @@
 // across a restart. It asks the source and the voters for that outcome.
 #include <fmt/core.h>
 
+#include "node/cluster/availability/availability.h"
 #include "node/cluster/claim_text.h"
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failover/manual_failover.h"
@@ -13,8 +14,7 @@
 #include "node/cluster/moves/slot_moves.h"
 #include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
-#include "node/cluster/roles/role_changes.h"
-#include "node/cluster/state/service_state.h"
+#include "node/cluster/roles/roles.h"
 #include "node/cluster/voters/voters.h"
 #include "node/cluster/whole_slots.h"
 
@@ -82,7 +82,7 @@ Answer SlotMoves::handle(const request::ExpectSlots& r) {
 Answer SlotMoves::handle(const request::OfferClaim& r) {
   using enum Refusal::Kind;
   if (!is_arriving()) return refuse(kSlotNotMoving, "ERR These slots are not arriving");
-  if (service_.absence.active || recovery_->is_awaiting_takeover() || manual_failover_->is_running())
+  if (availability_->is_confirming_presence() || recovery_->is_awaiting_takeover() || manual_failover_->is_running())
     return refuse(kUndecided, "TRYAGAIN The target may be replaced by a replica");
   for (const Node* peer : nodes_->shard_peers(*self_)) {
     if (std::ranges::count(r.copies, peer->id) == 0)
@@ -176,7 +176,7 @@ void SlotMoves::review_arrival() {
   // This node must not delete the keys of its successor's slots. Its replicas would delete them too, and one of them
   // may have to replace the successor. A node that still has slots follows once it knows where those went.
   if (successor != nullptr && !self_->owns_slots()) {
-    roles_.follow(*successor, "it took our place, with the slots that were arriving");
+    roles_->follow(*successor, "it took our place, with the slots that were arriving");
     return end_arrival(arrival().slots);
   }
   const bool will_follow = successor != nullptr && has_offered_claim() && source->shard_id != self_->shard_id;

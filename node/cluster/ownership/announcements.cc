@@ -9,7 +9,7 @@
 #include "node/cluster/moves/slot_moves.h"
 #include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
-#include "node/cluster/roles/role_changes.h"
+#include "node/cluster/roles/roles.h"
 
 namespace guccho::cluster {
 namespace {
@@ -98,7 +98,7 @@ void SlotOwnership::on_shard_lost_slots(const Node& claimant, ConfigEpoch epoch,
     step_->log(LogLevel::kWarning,
                fmt::format("This shard's last slot is gone: becoming a replica of {}", next->id.view()));
     if (taken.from_other_shards && next == &claimant && !is_by_move) copy_->note_gained_slots(epoch);
-    return roles_.follow(*next, "it took over our slots with a newer epoch");
+    return roles_->follow(*next, "it took over our slots with a newer epoch");
   }
   if (taken.from_self_without_move.empty()) return;
   // A successor has probably given the other slots away. This node may have to replace it before the next sync.
@@ -111,7 +111,7 @@ void SlotOwnership::rebind(const Node& claimant, ConfigEpoch epoch, const SlotSe
   if (!taken.from_self_without_move.empty()) in_sync_->note_lost_slots();
   for (const NodeId& id : taken.emptied) moves_->replace_peer(id, claimant.id);
   if (taken.from_other_shards && &claimant == self_->primary) copy_->note_gained_slots(epoch);
-  if (taken.from_shard.empty()) return roles_.follow_primary_of_primary();
+  if (taken.from_shard.empty()) return roles_->follow_primary_of_primary();
   on_shard_lost_slots(claimant, epoch, taken, taken.from_shard.size() == claimed.size());
 }
 
@@ -171,7 +171,7 @@ void SlotOwnership::on_heartbeat(const Node& sender, const bus::Header& h) {
   } else if (sender.is_primary()) {
     compared_in_[sender] = std::max(compared_in_[sender], h.config_epoch);
   }
-  if (&sender == self_->primary) roles_.follow_primary_of_primary();
+  if (&sender == self_->primary) roles_->follow_primary_of_primary();
 }
 
 void SlotOwnership::on_update(const bus::UpdateBody& body) {

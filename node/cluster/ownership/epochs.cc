@@ -1,6 +1,7 @@
 // Learns the peers' epochs, and gives this primary a new config epoch.
 #include <fmt/core.h>
 
+#include "node/cluster/availability/availability.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
@@ -8,7 +9,6 @@
 #include "node/cluster/links/links.h"
 #include "node/cluster/moves/slot_moves.h"
 #include "node/cluster/ownership/slot_ownership.h"
-#include "node/cluster/state/service_state.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -91,8 +91,8 @@ bus::Claim SlotOwnership::claim_for_epoch(ConfigEpoch epoch) const {
 
 // If a replica was elected without this node's knowledge, a new epoch would depose that replica and lose its writes.
 bool SlotOwnership::needs_votes_for_epoch() const {
-  const bool may_be_replaced =
-      service_.started_as_primary || !nodes_->shard_peers(*self_).empty() || nodes_->successor_of(*self_) != nullptr;
+  const bool may_be_replaced = availability_->started_as_primary() || !nodes_->shard_peers(*self_).empty() ||
+                               nodes_->successor_of(*self_) != nullptr;
   return self_->owns_slots() && may_be_replaced && moves_->can_confirm(*self_, *self_);
 }
 

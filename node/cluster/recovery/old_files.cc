@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/availability/availability.h"
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/election/election.h"
 #include "node/cluster/failover/manual_failover.h"
@@ -11,7 +12,6 @@
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
-#include "node/cluster/state/service_state.h"
 #include "node/timelines/comparison.h"
 
 namespace guccho::cluster {
@@ -92,7 +92,7 @@ void Recovery::review() {
   const Instant deadline = files->since + config_.node_timeout;
   bool waits = false;
   for (const Node* replica : self_->replicas) {
-    if (service_.served_until) {
+    if (availability_->served_until()) {
       if (!replica->told.is_loading && continues_files(*replica, files->history))
         return report_late_answer(*replica, files->history);
     } else if (!beats_files(*replica, files->history)) {
@@ -137,7 +137,7 @@ void Recovery::resume_forgotten_role(const bus::UpdateBody& told) {
 
 // The replica that takes over must find its primary with all of the shard's slots.
 void Recovery::resume_forgotten_slots(const bus::UpdateBody& told) {
-  if (service_.served_until || told.slots == nullptr || told.slots->empty()) return;
+  if (availability_->served_until() || told.slots == nullptr || told.slots->empty()) return;
   step_->log(LogLevel::kWarning, fmt::format("FilesOutdated: this node has reached epoch {}, and its files are older.",
                                              told.config_epoch.value));
   slots_->resume(told);

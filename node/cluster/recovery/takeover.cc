@@ -11,7 +11,7 @@
 #include "node/cluster/invariant.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/recovery/recovery.h"
-#include "node/cluster/roles/role_changes.h"
+#include "node/cluster/roles/roles.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -162,7 +162,7 @@ void Recovery::on_generation(const Node& sender) {
   const bool was_elected =
       wait->candidate == sender.id || (sender.shard_id == self_->shard_id && sender.config_epoch > self_->config_epoch);
   if (sender.is_primary() && !self_->owns_slots() && was_elected)
-    return roles_.follow(sender, "it has taken over our shard");
+    return roles_->follow(sender, "it has taken over our shard");
   if (sender.primary == self_) tick();
 }
 

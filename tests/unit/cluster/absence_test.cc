@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "node/cluster/common/node.h"
+#include "node/cluster/availability/ping_counter.h"
 #include "tests/unit/cluster/fabric.h"
 
 namespace guccho::cluster {
@@ -177,30 +177,29 @@ TEST(Absence, WhoIsGoneIsSuspectedAfterIt) {
 }
 
 TEST(Absence, AnswersToEarlierPingsAreCountedOff) {
-  Node node;
-  bus::Header header;
-  node.pings_sent = 3;
-  node.pongs_received = 1;
-  node.asked_ping = ++node.pings_sent;
-  on_pong_of_link(node, header);
-  on_pong_of_link(node, header);
-  EXPECT_LT(node.pongs_received, node.asked_ping);
-  on_pong_of_link(node, header);
-  EXPECT_GE(node.pongs_received, node.asked_ping);
+  PingCounter pings;
+  pings.note_ping();
+  pings.note_ping();
+  pings.ask_anew();
+  pings.note_ping();
+  pings.note_pong();
+  pings.note_pong();
+  EXPECT_FALSE(pings.has_answered());
+  pings.note_pong();
+  EXPECT_TRUE(pings.has_answered());
 }
 
 TEST(Absence, ANewLinkAsksAgain) {
-  Node node;
-  bus::Header header;
-  node.pings_sent = node.asked_ping = 5;
-  node.pongs_received = 3;
-  on_new_link(node);
-  EXPECT_LT(node.pongs_received, node.asked_ping);
-  ++node.pings_sent;  // the first on the new link
-  on_pong_of_link(node, header);
-  EXPECT_GE(node.pongs_received, node.asked_ping);
-  on_new_link(node);  // what was answered stays answered
-  EXPECT_GE(node.pongs_received, node.asked_ping);
+  PingCounter pings;
+  pings.ask_anew();
+  pings.note_ping();
+  pings.note_new_link();
+  EXPECT_FALSE(pings.has_answered());
+  pings.note_ping();
+  pings.note_pong();
+  EXPECT_TRUE(pings.has_answered());
+  pings.note_new_link();  // what was answered stays answered
+  EXPECT_TRUE(pings.has_answered());
 }
 
 }  // namespace

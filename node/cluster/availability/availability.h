@@ -1,0 +1,87 @@
+// Decides whether this node serves clients.
+//
+// States:    the node serves, or it is down for a DownReason. Apart from that, it is Present or Confirming. A primary
+// is
+//            Confirming after its process was suspended, since it may have been replaced meanwhile.
+// Messages:  each header says whether the sender serves. A Confirming primary pings the voters.
+// Saved:     nothing.
+// Waits:     a primary waits 2 s after its start, and a node timeout after a partition, for news of a successor.
+//            Confirming ends when every possible election needs a voter that has answered since the suspension.
+#pragma once
+
+#include <algorithm>
+#include <optional>
+#include <string_view>
+#include <variant>
+
+#include "node/cluster/availability/ping_counter.h"
+#include "node/cluster/availability/stall_meter.h"
+#include "node/cluster/common/per_node.h"
+#include "node/cluster/context.h"
+
+namespace guccho::cluster {
+
+class Availability : Context {
+ public:
+  using Context::Context;
+
+  // --- serving (availability.cc) ---
+  bool is_serving() const { return down_reason_ == DownReason::kNone; }
+  DownReason down_reason() const { return down_reason_; }
+  // Returns the last time at which this process served slots.
+  std::optional<Instant> served_until() const { return served_until_; }
+  // This process began as a slot owner, and has not been a replica since.
+  bool started_as_primary() const { return started_as_primary_; }
+  // Returns the reason why this shard has not answered for a while, as INFO shows it.
+  std::optional<std::string_view> shard_wait() const { return shown_wait_; }
+  void start() { started_as_primary_ = is_slot_owner(*self_); }
+  // The voters have just agreed to this primary, so it need not wait for news of another one.
+  void on_promotion() { minority_at_.reset(); }
+  void on_following() { started_as_primary_ = false; }
+  void update();
+  void review_shard_wait();
+
+  // --- the return after a suspension (presence.cc) ---
+  bool is_confirming_presence() const { return std::holds_alternative<Confirming>(presence_); }
+  void note_ping(const Node& to) { peers_[to].pings.note_ping(); }
+  void on_link_open(const Node& peer) { peers_[peer].pings.note_new_link(); }
+  void on_pong(const Node& sender, const bus::Header& h);
+  void on_event(const WasAbsent& e);
+  void note_tick();
+  void review_presence();
+
+ private:
+  struct Present {};
+  struct Confirming {
+    uint64_t number = 0;
+    Instant since{};
+    CurrentEpoch epoch_before;
+    bool was_long = false;  // The others have had the time to replace this node.
+  };
+  struct Peer {
+    PingCounter pings;
+    CurrentEpoch answered_epoch;
+  };
+
+  DownReason judge();
+  bool wait_for_news();
+  std::optional<std::string_view> wait_of_primary() const;
+  std::optional<std::string_view> wait_of_replica() const;
+  Millis time_for_news() const { return std::clamp(config_.node_timeout, Millis(500), Millis(5000)); }
+  void confirm_presence();
+
+  DownReason down_reason_ = DownReason::kLoading;
+  bool started_as_primary_ = false;
+  std::optional<Instant> minority_at_;
+  std::optional<Instant> served_until_;
+  std::optional<Instant> waits_since_;
+  std::optional<std::string_view> shown_wait_;
+
+  std::variant<Present, Confirming> presence_;
+  PerNode<Peer> peers_;
+  StallMeter stalls_;
+  CurrentEpoch epoch_at_last_tick_;  // Only a tick that came in time counts.
+  std::optional<Instant> last_tick_;
+};
+
+}  // namespace guccho::cluster

@@ -1,0 +1,67 @@
+// Clients' commands pile up in the sockets of a suspended process, which may have been replaced in the meantime. So the
+// runtime holds all replies back until the voters have answered a PING that was sent after the suspension.
+//
+// A voter that has elected another node tells a newer epoch in its answer, and corrects this node's claim to its slots.
+#include "node/cluster/acceptor/acceptor.h"
+#include "node/cluster/availability/availability.h"
+#include "node/cluster/gossip/gossip.h"
+#include "node/cluster/links/health_note.h"
+#include "node/cluster/links/links.h"
+#include "node/cluster/voters/tally.h"
+#include "node/cluster/voters/voters.h"
+
+namespace guccho::cluster {
+
+void Availability::on_pong(const Node& sender, const bus::Header& h) {
+  peers_[sender].pings.note_pong();
+  peers_[sender].answered_epoch = h.current_epoch;
+}
+
+// The present epoch would be no measure, since a waiting PONG may have told of an election before the news of its
+// winner.
+void Availability::note_tick() {
+  const bool is_in_time = now() - std::exchange(last_tick_, now()).value_or(now()) <= config_.node_timeout / 2;
+  if (is_in_time && !is_confirming_presence()) epoch_at_last_tick_ = acceptor_->current_epoch();
+}
+
+void Availability::on_event(const WasAbsent& e) {
+  presence_ = Confirming{e.number, now(), epoch_at_last_tick_, e.duration > config_.node_timeout * 3 / 4};
+  step_->count("guccho_cluster_absences_total");
+  for (const Node* n : *nodes_) {
+    if (!n->is_peer()) continue;
+    peers_[*n].pings.ask_anew();
+    if (voters_->is_voter(*n)) gossip_->send_ping(*n);
+  }
+  stalls_.note_absence(now(), e.duration, config_.node_timeout);
+  if (!stalls_.is_excessive(config_.node_timeout)) return;
+  for (const Node* replica : self_->replicas) links_->send_note(*replica, {HealthNote::Kind::kStalls, self_->id});
+}
+
+void Availability::confirm_presence() {
+  step_->emit(PresenceConfirmed{std::get<Confirming>(presence_).number});
+  presence_ = Present{};
+  stalls_.note_serving(now(), config_.node_timeout);
+}
+
+void Availability::review_presence() {
+  const auto* absence = std::get_if<Confirming>(&presence_);
+  if (absence == nullptr) return;
+  if (!is_slot_owner(*self_) || voters_->decides_nothing_without_us()) return confirm_presence();
+  Tally answered = voters_->tally();
+  Tally steady = voters_->tally();
+  bool has_newer_epoch = false;
+  for (const Node* n : *nodes_) {
+    const bool has_answered = n == self_ ? !voters_->is_unsure() : n->is_peer() && peers_[*n].pings.has_answered();
+    if (!has_answered || !voters_->is_voter(*n)) continue;
+    answered.add(*n);
+    if (voters_->is_steady_voter(*n)) steady.add(*n);
+    has_newer_epoch |= peers_[*n].answered_epoch > absence->epoch_before;
+  }
+  if (!voters_->meets_every_majority(answered, steady)) return;
+  // An election may be under way, or its winner's announcement may be on its way here.
+  const Instant until = absence->since + time_for_news();
+  if ((has_newer_epoch || absence->was_long) && now() < until) return step_->wake_at(until);
+  confirm_presence();
+}
+
+}  // namespace guccho::cluster
