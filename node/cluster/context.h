@@ -15,11 +15,9 @@ namespace guccho::cluster {
 struct Core;
 class Acceptor;
 class Availability;
-class ClaimMessages;
 class Election;
 class FailureDetector;
 class Gossip;
-class GossipIntake;
 class InSyncReplicas;
 class Incarnations;
 class Leftovers;
@@ -27,17 +25,12 @@ class Links;
 class LocalCopy;
 class ManualFailover;
 class Membership;
-class Packets;
 class Recovery;
 class Reelection;
-class Reports;
-class Requests;
 class Roles;
 class SlotMoves;
 class SlotOwnership;
-class Snapshots;
 class StateFiles;
-class StepCheck;
 class StepDown;
 class Voters;
 
@@ -73,15 +66,6 @@ struct Context {
   Pointer<Recovery> recovery_;
   Pointer<Roles> roles_;
   Pointer<Availability> availability_;
-
-  // No protocol owns these parts and rules yet.
-  GossipIntake& intake_;
-  ClaimMessages& claim_messages_;
-  Packets& packets_;
-  Reports& reports_;
-  Requests& requests_;
-  Snapshots& snapshots_;
-  StepCheck& step_check_;
 };
 
 }  // namespace guccho::cluster

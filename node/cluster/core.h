@@ -6,14 +6,7 @@
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/availability/availability.h"
 #include "node/cluster/copy/local_copy.h"
-#include "node/cluster/dispatch/claim_messages.h"
 #include "node/cluster/dispatch/dispatcher.h"
-#include "node/cluster/dispatch/gossip.h"
-#include "node/cluster/dispatch/packet.h"
-#include "node/cluster/dispatch/reports.h"
-#include "node/cluster/dispatch/requests.h"
-#include "node/cluster/dispatch/snapshot.h"
-#include "node/cluster/dispatch/step_check.h"
 #include "node/cluster/election/election.h"
 #include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
@@ -61,13 +54,6 @@ struct Core {
   Recovery recovery{*this};
   Roles roles{*this};
   Availability availability{*this};
-  GossipIntake intake{*this};
-  ClaimMessages claim_messages{*this};
-  Packets packets{*this};
-  Reports reports{*this};
-  Requests requests{*this};
-  Snapshots snapshots{*this};
-  StepCheck step_check{*this};
   Dispatcher dispatcher{*this};
 };
 

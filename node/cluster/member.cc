@@ -36,14 +36,7 @@ Context::Context(Core& core)
       copy_(&core.copy),
       recovery_(&core.recovery),
       roles_(&core.roles),
-      availability_(&core.availability),
-      intake_(core.intake),
-      claim_messages_(core.claim_messages),
-      packets_(core.packets),
-      reports_(core.reports),
-      requests_(core.requests),
-      snapshots_(core.snapshots),
-      step_check_(core.step_check) {}
+      availability_(&core.availability) {}
 
 PersistedState PersistedState::fresh(const NodeId& self) {
   PersistedData data{.fresh = true};
@@ -90,6 +83,10 @@ Effects Member::step(Instant now, UnixMillis wall, const Event& event) {
 
 std::vector<Effect> Member::signs_of_life(Micros waited) const {
   return waited < kDiskHungAfter ? core_->links.signs_of_life() : std::vector<Effect>();
+}
+
+void Member::audit() const {
+  core_->dispatcher.audit();
 }
 
 bool Member::knows(const NodeId& id) const {

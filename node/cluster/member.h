@@ -70,6 +70,9 @@ class Member {
   // The node that the outbound link was opened to, or a null ID for any other link.
   NodeId target_of(LinkId link) const;
 
+  // Throws BrokenInvariant if a protocol's state is inconsistent. It costs O(nodes), so only tests call it.
+  void audit() const;
+
   // The newest published view; never null.
   std::shared_ptr<const View> view() const;
   const Config& config() const;

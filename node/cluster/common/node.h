@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "node/cluster/peer_version.h"
-#include "node/cluster/view.h"
 
 namespace guccho::cluster {
 
@@ -58,8 +57,6 @@ struct Node {
   bool generation_heard = false;  // since this process started
   bus::HistoryInfo told;
   Instant told_at{};
-
-  mutable NodeIndex view_index = kNoNode;
 
   bool has(uint16_t flag) const { return (flags & flag) != 0; }
   bool is_primary() const { return has(bus::kFlagPrimary); }

@@ -4,11 +4,6 @@
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/availability/availability.h"
 #include "node/cluster/copy/local_copy.h"
-#include "node/cluster/dispatch/packet.h"
-#include "node/cluster/dispatch/reports.h"
-#include "node/cluster/dispatch/requests.h"
-#include "node/cluster/dispatch/snapshot.h"
-#include "node/cluster/dispatch/step_check.h"
 #include "node/cluster/election/election.h"
 #include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
@@ -46,13 +41,38 @@ void deliver(const Kind& event, Receivers&... receivers) {
 
  void Dispatcher::restore(const PersistedData& stored) {
    files_->restore(stored);
+   voters_->restore(stored);
+   acceptor_->restore(stored);
    slots_->restore(stored);
    moves_->restore(stored);
    leftovers_->restore(stored);
    copy_->restore(stored);
-   voters_->restore(stored);
-   acceptor_->restore(stored);
-   snapshots_.publish_view();
+   views_.build();
+ }
+
+ void Dispatcher::start() {
+   step_->started = now();
+   availability_->start();
+   slots_->note_start();
+   failures_->start();
+   copy_->start();
+   moves_->start();
+   voters_->start();
+   membership_->announce_self();
+   leftovers_->withdraw_stale_proofs();
+ }
+
+ void Dispatcher::reconfigure(Config& config, const Config& next) {
+   const auto address_in = [](const Announce& a) { return Address{a.ip, a.tcp_port, a.tls_port, a.bus_port}; };
+   const bool has_moved = address_in(config.announce) != address_in(next.announce);
+   config = next;
+   nodes_->touch_all();
+   membership_->announce_self();
+   if (!has_moved) return;
+   // Judges that probed the old port would replace this primary. A peer takes a new address only from a PING.
+   for (const Node* n : *nodes_) {
+     if (n->is_peer()) gossip_->push_news(*n);
+   }
  }
 
  // A tick nearly always finds nothing due. So it visits a node only at the time that the protocols have asked for, or
@@ -87,7 +107,6 @@ void deliver(const Kind& event, Receivers&... receivers) {
    slots_->release_unclaimed();
    leftovers_->tick();
    moves_->tick();
-
    acceptor_->drop_outdated();
    availability_->review_shard_wait();
    if (now() - reminded_at_ >= config_.node_timeout) {
@@ -124,7 +143,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
    manual_failover_->on_event(e);
  }
 
- // Votes that are on their way were asked for with the dropped data.
+ // Votes that are on their way were meant for the dropped data.
  void Dispatcher::on_event(const DataDropped& e) {
    if (self_->is_primary()) return;
    copy_->on_event(e);
@@ -134,8 +153,7 @@ void deliver(const Kind& event, Receivers&... receivers) {
 
  template <class Kind>
  void Dispatcher::on_event(const Kind& e) {
-   deliver(e, *step_down_, *links_, *gossip_, (packets_), (requests_), (reports_), *copy_, *moves_, *availability_,
-           *files_);
+   deliver(e, *files_, *links_, *gossip_, *step_down_, *moves_, *copy_, *availability_);
  }
 
  void Dispatcher::review() {
@@ -143,7 +161,6 @@ void deliver(const Kind& event, Receivers&... receivers) {
    recovery_->review();
    membership_->review();
    moves_->review();
-
    step_down_->review_probes();
    copy_->review_outdated();
    step_down_->review();
@@ -157,17 +174,13 @@ void deliver(const Kind& event, Receivers&... receivers) {
  }
 
  void Dispatcher::run_step(const Event& event, Config& config) {
-   const StepCheck::Commitments before = step_check_.commitments();
-   if (!step_->started) {
-     reports_.first_step();
-     leftovers_->withdraw_stale_proofs();
-   }
-   failures_->begin_step();
    files_->begin_step();
+   if (!step_->started) start();
+   failures_->begin_step();
    std::visit(
        [&]<class Kind>(const Kind& e) {
          if constexpr (std::is_same_v<Kind, ConfigChanged>) {
-           reports_.on_event(e, config);
+           reconfigure(config, e.config);
          } else if constexpr (!std::is_same_v<Kind, LinkAccepted>) {
            on_event(e);
          }
@@ -176,9 +189,25 @@ void deliver(const Kind& event, Receivers&... receivers) {
    review();
    const bool is_tick = std::holds_alternative<Tick>(event);
    if (is_tick || step_->changes.urgency() >= Urgency::kSoon) availability_->update();
-   snapshots_.publish_if_due(is_tick);
+   views_.publish_if_due(is_tick);
    files_->end_step();
-   step_check_.check(before);
+   incarnations_->check();
+   recovery_->check();
+   in_sync_->check();
+ }
+
+ void Dispatcher::audit() const {
+   nodes_->audit();
+   membership_->audit();
+   links_->audit();
+   failures_->audit();
+   voters_->audit();
+   acceptor_->audit();
+   election_->audit();
+   manual_failover_->audit();
+   slots_->audit();
+   moves_->audit();
+   leftovers_->audit();
  }
 
  }  // namespace guccho::cluster

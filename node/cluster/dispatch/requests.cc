@@ -1,7 +1,6 @@
-// The checks that all requests share, and their replies.
-#include "node/cluster/dispatch/requests.h"
-
+// The checks that all requests of clients and of the admin service share, and their replies.
 #include "node/cluster/copy/local_copy.h"
+#include "node/cluster/dispatch/dispatcher.h"
 #include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
@@ -15,15 +14,13 @@
 namespace guccho::cluster {
 namespace {
 
-using Kind = Refusal::Kind;
-
-// Asks the first of the rules that has a handler for the request.
-template <class Asked, class Rule, class... Others>
-Answer ask_handler(const Asked& request, Rule& rule, Others&... others) {
-  if constexpr (requires { rule.handle(request); }) {
-    return rule.handle(request);
+// Asks the first of the protocols that has a handler for the request.
+template <class Asked, class Protocol, class... Others>
+Answer ask_handler(const Asked& asked, Protocol& protocol, Others&... others) {
+  if constexpr (requires { protocol.handle(asked); }) {
+    return protocol.handle(asked);
   } else {
-    return ask_handler(request, others...);
+    return ask_handler(asked, others...);
   }
 }
 
@@ -32,68 +29,60 @@ bool is_any(const Request& r) {
   return (std::holds_alternative<Kinds>(r) || ...);
 }
 
-}  // namespace
-
-void Requests::on_event(const ClientRequest& e) {
-  const bool number = std::holds_alternative<request::CountFailureReports>(e.request);
-  if (!files_->can_save() && needs_disk(e.request)) {
-    return step_->emit(
-        Reply{.request = e.id,
-              .result = refuse(Kind::kStateNotSaved, "ERR StateNotSaved: nothing was changed: " + files_->error())});
-  }
-  if (const auto fit = check_fitness(e.request); !fit) {
-    return step_->emit(Reply{.request = e.id, .result = std::unexpected(fit.error())});
-  }
-  std::optional<Answer> known = std::visit(
-      [&]<class Asked>(const Asked& r) -> std::optional<Answer> {
-        if constexpr (std::is_same_v<Asked, request::HandOver>) {
-          const auto begun = moves_->begin_hand_over(e.id, r.claim);
-          return begun ? std::nullopt : std::optional<Answer>(std::unexpected(begun.error()));
-        } else {
-          return ask_handler(r, *membership_, *failures_, *voters_, *recovery_, *roles_, *files_, *slots_, *moves_,
-                             *manual_failover_);
-        }
-      },
-      e.request);
-  if (!known) return;
-  Answer& answer = *known;
-  const bool changes_owner = std::holds_alternative<request::ClaimReceived>(e.request) ||
-                             std::holds_alternative<request::GiveSlots>(e.request);
-  if (changes_owner && answer) return moves_->answer_when_known(e.id, *answer);
-  step_->emit(Reply{.request = e.id, .result = std::move(answer), .integer = number});
+bool receives_slots(const Request& r) {
+  return is_any<request::ReceiveSlots>(r) && !std::get<request::ReceiveSlots>(r).slots.empty();
 }
 
+// Slots may leave a node whose disk fails, and its moves may end. KeepSlots is not refused either, since the slots
+// would then be served although the target may return with a claim. Its step waits for the disk instead.
+bool needs_disk(const Request& r, const NodeId& self) {
+  using namespace request;
+  if (const auto* assign = std::get_if<SetSlotNode>(&r)) return assign->node == self;
+  return receives_slots(r) || !is_any<Meet, CountFailureReports, SetSlotMigrating, SetSlotStable, LeaveSlots,
+                                      EndArrival, ReceiveSlots, GiveSlots, KeepSlots>(r);
+}
+
+}  // namespace
+
 // A node that stops takes no slots and no role, since it would soon end with them. A stalled replica takes no role.
-OrRefusal<void> Requests::check_fitness(const Request& r) const {
+OrRefusal<void> Dispatcher::check_request(const Request& r) const {
   using namespace request;
   using enum Refusal::Kind;
-  const auto* failover = std::get_if<Failover>(&r);
-  const bool is_planned_failover = failover != nullptr && failover->mode == Failover::Mode::kDefault;
-  if (is_planned_failover && copy_->fitness().stopping) {
+  if (!files_->can_save() && needs_disk(r, self_->id))
+    return refuse(kStateNotSaved, "ERR StateNotSaved: nothing was changed: " + files_->error());
+  const Fitness& fitness = copy_->fitness();
+  const bool is_planned_failover = is_any<Failover>(r) && std::get<Failover>(r).mode == Failover::Mode::kDefault;
+  if (is_planned_failover && fitness.stopping)
     return refuse(kStopping,
                   "ERR This node is stopping and takes no primary's role, please use CLUSTER FAILOVER FORCE");
-  }
-  if (is_planned_failover && copy_->fitness().is_stalled) {
+  if (is_planned_failover && fitness.is_stalled)
     return refuse(kNoCopy, "ERR This replica does not apply its primary's writes, see INFO replication");
-  }
-  const auto* receive = std::get_if<ReceiveSlots>(&r);
-  const bool brings_data =
-      (receive != nullptr && !receive->slots.empty()) || is_any<AddSlots, ExpectSlots, SetSlotImporting, Replicate>(r);
-  if (copy_->fitness().stopping && brings_data)
+  if (fitness.stopping && (receives_slots(r) || is_any<AddSlots, ExpectSlots, SetSlotImporting, Replicate>(r))) {
     return refuse(kStopping, "ERR This node is stopping and takes no slots and no new role");
+  }
   if (membership_->refuses_meets() && is_any<Meet>(r))
     return refuse(kStopping, "ERR This node is stopping and joins no cluster");
   return {};
 }
 
-// Slots may leave a node without a disk, and moves that are under way may end.
-bool Requests::needs_disk(const Request& r) const {
-  using namespace request;
-  if (const auto* assign = std::get_if<SetSlotNode>(&r)) return assign->node == self_->id;
-  if (const auto* receive = std::get_if<ReceiveSlots>(&r)) return !receive->slots.empty();
-  // A refused KeepSlots would let the slots be served although the target may come back with a claim: it waits instead.
-  return !is_any<Meet, CountFailureReports, SetSlotMigrating, SetSlotStable, LeaveSlots, EndArrival, GiveSlots,
-                 KeepSlots>(r);
+void Dispatcher::on_event(const ClientRequest& e) {
+  const auto reply_if_refused = [&](const OrRefusal<void>& outcome) {
+    if (!outcome) step_->emit(Reply{e.id, std::unexpected(outcome.error())});
+  };
+  if (const auto allowed = check_request(e.request); !allowed) return reply_if_refused(allowed);
+  std::visit(
+      [&]<class Asked>(const Asked& r) {
+        if constexpr (std::is_same_v<Asked, request::HandOver>) {
+          reply_if_refused(moves_->begin_hand_over(e.id, r.claim));
+        } else {
+          Answer answer = ask_handler(r, *files_, *membership_, *failures_, *voters_, *manual_failover_, *slots_,
+                                      *moves_, *recovery_, *roles_);
+          if (answer && is_any<request::ClaimReceived, request::GiveSlots>(e.request))
+            return moves_->answer_when_known(e.id, *answer);
+          step_->emit(Reply{e.id, std::move(answer), is_any<request::CountFailureReports>(e.request)});
+        }
+      },
+      e.request);
 }
 
 }  // namespace guccho::cluster

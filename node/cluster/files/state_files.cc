@@ -8,6 +8,7 @@
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/election/election.h"
+#include "node/cluster/invariant.h"
 #include "node/cluster/leftovers/leftovers.h"
 #include "node/cluster/moves/slot_moves.h"
 #include "node/cluster/ownership/slot_ownership.h"
@@ -164,6 +165,11 @@ void StateFiles::write_nodes_conf() {
   saved_at_ = now();
 }
 
+void StateFiles::begin_step() {
+  delay_.note_step(now());
+  before_step_ = {acceptor_->last_vote(), self_->config_epoch, self_->is_primary()};
+}
+
 void StateFiles::end_step() {
   schedule_delayed_writes();
   if (due_.nodes_conf && !due_.state_file) due_.state_file = saved_shards_ != shards_to_remember();
@@ -171,6 +177,10 @@ void StateFiles::end_step() {
     due_.nodes_conf = due_.state_file = true;
     due_.pruning = false;
   }
+  const bool commits = acceptor_->last_vote() > before_step_.last_vote ||
+                       self_->config_epoch > before_step_.config_epoch ||
+                       (self_->is_primary() && !before_step_.is_primary);
+  require(!commits || due_.nodes_conf, "a vote, an epoch and a promotion are saved in their own step");
   // The process may end between the two files. So a promotion saves its data generation before its role, and any
   // other step saves the epoch before a voter list that came with it.
   const bool is_promoted =

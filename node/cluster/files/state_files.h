@@ -13,7 +13,6 @@
 #include "node/cluster/context.h"
 #include "node/cluster/files/disk_delay.h"
 #include "node/cluster/persisted.h"
-#include "node/cluster/refusal.h"
 
 namespace guccho::cluster {
 
@@ -57,7 +56,7 @@ class StateFiles : Context {
   void restore(const PersistedData& stored);
   Answer handle(const request::SaveConfig&);
   void on_event(const DiskStatus& e);
-  void begin_step() { delay_.note_step(now()); }
+  void begin_step();
   // Adds the files that are due to the effects of the step.
   void end_step();
 
@@ -71,6 +70,13 @@ class StateFiles : Context {
     bool pruning = false;
   };
 
+  // What this node must never forget once a peer has heard of it.
+  struct Commitments {
+    CurrentEpoch last_vote;
+    ConfigEpoch config_epoch;
+    bool is_primary = false;
+  };
+
   void schedule_delayed_writes();
   std::vector<NodeId> shard_members() const;
   std::vector<std::pair<NodeId, NodeId>> shards_to_remember() const;
@@ -78,6 +84,7 @@ class StateFiles : Context {
   void write_nodes_conf();
 
   Due due_;
+  Commitments before_step_;
   std::optional<Error> failure_;
   DiskDelay delay_;
   std::optional<Instant> saved_at_;
