@@ -80,7 +80,7 @@ struct OwnHeader {
 
   uint8_t version = kHistoryVersion;  // of our dialect; a greater one is read as this one
   Release release = {};
-  uint64_t electorate_tag = 0;     // names the voter list that the sender knows (electorate.cc); 0: none
+  uint64_t electorate_tag = 0;     // names the voter list that the sender knows (voters.h); 0: none
   uint32_t electorate_digest = 0;  // of what that list says; 0: none, or the sender's version does not tell it
   // It accepted a successor of that list, which may have been decided: it may vote by another one soon.
   bool list_accepted = false;
@@ -94,7 +94,7 @@ struct OwnHeader {
   bool stands = false;         // it has asked for votes, and may still win by them
   // In a request for a vote: the copy is too old if the voter has heard the primary serve within so many seconds.
   uint32_t needed_silence_s = 0;
-  // For incarnation.cc and admission.cc. Strangers get these too.
+  // For incarnations.h and admission.cc. Strangers get these too.
   uint32_t incarnation = 0;          // a random number for one start of the sender; 0: its version does not tell
   bool rejects_incarnation = false;  // another process answers under the receiver's name
   bool knows_all_owners = false;     // each slot has an owner in the sender's view
@@ -152,7 +152,7 @@ struct GenerationInfo {
   DataGeneration held_generation;
   bool held_partial = false;  // read from disk at a restart and not synced since: may lack the newest writes
   bool receiving = false;     // it loads its files or a full sync: in a moment it may hold all data
-  // For roster.cc.
+  // For in_sync_replicas.h.
   uint64_t boot = 0;              // names the data in its memory; 0: not told
   bool keeps_roster = false;      // a primary: its replies wait for its members
   bool names_non_member = false;  // `candidate` may lack acknowledged writes
@@ -187,7 +187,7 @@ struct Witness {
   friend bool operator==(const Witness&, const Witness&) = default;
 };
 
-// A voter list (see electorate.cc).
+// A voter list (see voters.h).
 struct VoterList {
   uint64_t version = 0;    // 0: no list yet
   NodeId founder;          // who made version 1: lists of different founders are unrelated
@@ -267,7 +267,7 @@ struct ModuleBody {
 };
 struct EmptyBody {};  // MFSTART, and FAILOVER_AUTH_REQUEST and _ACK without a ClaimBody
 
-// One step of the agreement on a voter list (electorate.cc).
+// One step of the agreement on a voter list (voters.h).
 struct ElectorateBody {
   enum class Step : uint8_t { kPrepare = 1, kPromise = 2, kAccept = 3, kAccepted = 4, kRefuse = 5 };
   Step step = Step::kPrepare;
@@ -299,7 +299,7 @@ struct OpenVote {
   friend bool operator==(const OpenVote&, const OpenVote&) = default;
 };
 
-// The members of a shard: the replicas that have each acknowledged write, and alone may be elected (roster.cc).
+// The members of a shard: the replicas that have each acknowledged write, and alone may be elected (in_sync_replicas.h).
 struct Roster {
   struct Entry {
     NodeId node;
@@ -307,7 +307,7 @@ struct Roster {
     friend bool operator==(const Entry&, const Entry&) = default;
   };
   NodeId primary;
-  // These two order the rosters of one primary. Number 0 is the provisional roster of a candidate (roster_store.h).
+  // These two order the rosters of one primary. Number 0 is the provisional roster of a candidate (in_sync_sets.h).
   ConfigEpoch epoch;
   uint64_t number = 0;
   bool binds = true;  // false: the primary waits for nobody any more, and any replica may be elected

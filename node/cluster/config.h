@@ -43,7 +43,7 @@ struct Config {
   bool allow_reads_when_down = false;
   bool allow_pubsubshard_when_down = true;
   bool replica_no_failover = false;
-  bool acknowledge_replica = false;  // roster.cc
+  bool acknowledge_replica = false;  // in_sync_replicas.h
   bool classic_voters = false;       // chosen_voters.cc
   bool tls_cluster = false;  // the bus uses TLS: then the base port on the wire is the TLS port
   EndpointType preferred_endpoint = EndpointType::kIp;

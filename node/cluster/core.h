@@ -1,8 +1,6 @@
 // All state of one node. Only member.cc sees it.
 #pragma once
 
-#include <utility>
-
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/availability/availability.h"
 #include "node/cluster/copy/local_copy.h"
@@ -28,8 +26,7 @@
 namespace guccho::cluster {
 
 struct Core {
-  Core(Config settings, const PersistedData& stored, Rng rng)
-      : config(std::move(settings)), step{.rng = rng}, nodes(step, stored) {}
+  Core(Config settings, const PersistedData& stored, Rng rng);
 
   Config config;
   CurrentStep step;

@@ -156,7 +156,7 @@ struct LeaveSlots {
   SlotSet slots;
   NodeId to;
 };
-// At the target: copies of the keys are taken from now on, also across a restart (arrival.cc).
+// At the target: copies of the keys are taken from now on, also across a restart (moves/target.cc).
 struct ExpectSlots {
   SlotSet slots;
   NodeId from;
@@ -176,7 +176,7 @@ struct HandOver {
   bus::Claim claim;
 };
 
-// The switch without a confirmation, for clusters with older members (whole_slots.cc).
+// The switch without a confirmation, for clusters with older members (moves/unconfirmed.cc).
 // At the new owner: copies of the keys are taken (RESTORE-ASKING). Without slots: no more.
 struct ReceiveSlots {
   SlotSet slots;
@@ -301,7 +301,7 @@ struct SyncedFrom {
   TimelineHistory history = {};
 };
 
-// What a Valkey primary said on the replication link. Ours say such things on the bus (shard_moves.cc).
+// What a Valkey primary said on the replication link. Ours say such things on the bus (moves/replicas.cc).
 struct PrimaryOrder {
   enum class Kind : uint8_t {
     kImporting,    // `slot` arrives from `node`

@@ -12,6 +12,9 @@ constexpr Millis kDiskHungAfter{5000};
 
 }  // namespace
 
+Core::Core(Config settings, const PersistedData& stored, Rng rng)
+    : config(std::move(settings)), step{.rng = rng}, nodes(step, stored) {}
+
 Context::Context(Core& core)
     : config_(core.config),
       step_(&core.step),

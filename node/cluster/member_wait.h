@@ -1,5 +1,5 @@
-// How far a primary's replies may leave with `acknowledge replica`. The core makes the rule (roster.cc), and the
-// runtime applies it to the replicas' acknowledgements.
+// How far a primary's replies may leave with `acknowledge replica`. The core makes the rule (in_sync_replicas.h), and
+// the runtime applies it to the replicas' acknowledgements.
 #pragma once
 
 #include <cstdint>

@@ -64,7 +64,7 @@ void print_nodes_conf_line(std::string& out, const NodesConfLine& line);
 void print_moving(std::string& out, Slot slot, std::string_view arrow, const NodeId& peer);
 void print_nodes_conf_vars(std::string& out, CurrentEpoch current, CurrentEpoch last_vote);
 
-// The state of the agreement on one version of the voter list (electorate.cc).
+// The state of the agreement on one version of the voter list (voters.h).
 struct ElectorateState {
   bus::VoterList list;          // the newest decided one we know
   uint64_t promised_round = 0;  // of the version after `list`
@@ -72,18 +72,18 @@ struct ElectorateState {
   uint64_t accepted_round = 0;
   NodeId accepted_node;
   bus::VoterList accepted;  // version 0: none
-  bool unsure = false;      // of what we did by it: until we know better, we take part in nothing (forgotten_votes.cc)
+  bool unsure = false;      // of what we did by it: until we know better, we take part in nothing (lost_promises.cc)
 };
 
-// Slots whose keys are copied to this node. Their owner may hand them over at any time (arrival.cc).
+// Slots whose keys are copied to this node. Their owner may hand them over at any time (moves/target.cc).
 struct Arrival {
   NodeId from;  // null: none
   SlotSet slots;
   ConfigEpoch from_epoch = {};  // when the move began
 };
 
-// The part of OwnState that the core keeps as it is.
-struct OwnRecords {
+// Our own file: what Redis' format has no place for.
+struct OwnState {
   DataGeneration generation;  // of the data we hold as a primary; 0: none ever
   DataGeneration base;
   bool loss_accepted = false;
@@ -100,18 +100,14 @@ struct OwnRecords {
   std::vector<std::pair<NodeId, bus::ShardRoot>> roots;  // by primary (roots.cc)
   TimelineName released_root;  // a full sync may replace the copy with this root without setting it aside
   SlotSet leftovers = {};      // an ended move has left these slots' keys with another shard (leftovers.cc)
-  // Another node has a better copy. This one has caught up when it has this config epoch (outdated_copy.cc).
+  // Another node has a better copy. This one has caught up when it has this config epoch (local_copy.h).
   std::optional<ConfigEpoch> outdated = {};
-};
-
-// Our own file: what Redis' format has no place for.
-struct OwnState : OwnRecords {
   ElectorateState electorate;
   // The promises of the acceptor.
   std::vector<bus::Claim> claims;  // accepted, and neither decided nor void as far as this node knows (claims.cc)
   ConfigEpoch refused_up_to;       // this node accepts no further claim up to this epoch
   std::vector<bus::OpenVote> votes;
-  std::vector<bus::Roster> rosters;  // the newest one of each primary (roster.cc)
+  std::vector<bus::Roster> rosters;  // the newest one of each primary (in_sync_replicas.h)
 };
 
 // Lines "name value ..."; an empty text is an empty state. Errors name the line.

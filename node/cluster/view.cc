@@ -163,23 +163,24 @@ bool View::is_non_member() const {
   return members ? self().is_replica() && std::ranges::count(*members, self().id) == 0 : primary_keeps_roster();
 }
 
-std::string obstacle_to_rosters(const View& view) {
+Status check_in_sync_sets(const View& view) {
   for (const NodeView& n : view.nodes) {
     if (!n.version.lacks_claims()) continue;
-    return fmt::format("node {} ({}) does not know 'acknowledge replica'. Upgrade it, or remove it from the cluster",
-                       n.id.view(), print_version(n.version));
+    return fail(
+        fmt::format("node {} ({}) does not know 'acknowledge replica'. Upgrade it, or remove it from the cluster",
+                    n.id.view(), print_version(n.version)));
   }
   if (!view.electorate.no_automatic_failover || view.size == 0) return {};
-  return "the cluster has fewer than three voters, so no majority could drop a dead replica. Add a node";
+  return fail("the cluster has fewer than three voters, so no majority could drop a dead replica. Add a node");
 }
 
-std::string databases_refusal(const View& view) {
+Status check_databases(const View& view) {
   const auto older = std::ranges::find_if(view.nodes, &NodeView::is_older);
   if (older == view.nodes.end()) return {};
-  return fmt::format(
-      "ERR DatabasesUnknown: only database 0 can be used while node {} ({}:{}), which is {}, is a member",
-      older->id.view(), older->ip, older->tcp_port != 0 ? older->tcp_port : older->tls_port,
-      older->is_guccho() ? "an earlier version" : "not Guccho");
+  return fail(
+      fmt::format("ERR DatabasesUnknown: only database 0 can be used while node {} ({}:{}), which is {}, is a member",
+                  older->id.view(), older->ip, older->tcp_port != 0 ? older->tcp_port : older->tls_port,
+                  older->is_guccho() ? "an earlier version" : "not Guccho"));
 }
 
 std::string print_nodes(const View& view, bool tls) {

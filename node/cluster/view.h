@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/base/result.h"
 #include "node/base/time.h"
 #include "node/base/types.h"
 #include "node/bus/message.h"
@@ -121,7 +122,7 @@ struct View {
   uint16_t slots_fail = 0;
   ElectorateView electorate;
   bus::Placement placement;      // of this node
-  std::string_view shard_waits;  // static text (shard_wait.cc)
+  std::string_view shard_waits;  // static text (availability.cc)
   HeldData held;               // whose data we hold, for decide_full_sync()
   timelines::TimelineName root;           // that the data of this shard should have
   timelines::TimelineName released_root;  // for timelines::remainder_of()
@@ -174,11 +175,11 @@ struct View {
 // The view of a lone node as if it owned all slots.
 View as_owner_of_all(const View& lone);
 
-// The error for other databases than 0, which names the member that lacks them. Empty: all have them.
-std::string databases_refusal(const View& view);
+// Fails if a member lacks other databases than 0, and names that member.
+Status check_databases(const View& view);
 
-// Why `acknowledge replica` cannot keep its promise in this cluster, and the way out. Empty: it can.
-std::string obstacle_to_rosters(const View& view);
+// Fails if `acknowledge replica` cannot keep its promise in this cluster, and names the way out.
+Status check_in_sync_sets(const View& view);
 
 // CLUSTER NODES (Redis 7): one line a node, '\n' after each. With `tls` the port shown is the TLS port.
 std::string print_nodes(const View& view, bool tls);

@@ -1,5 +1,5 @@
 // The switch of releases before 0.2.0, for clusters in which a node that matters lacks the confirmation by the voters
-// (whole_slots.cc). The target's claim, which is on its disk before it answers, decides alone.
+// (moves/unconfirmed.cc). The target's claim, which is on its disk before it answers, decides alone.
 #pragma once
 
 #include <optional>

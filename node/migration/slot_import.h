@@ -2,7 +2,7 @@
 // come as commands on the source's connection.
 //
 // The copy belongs to that connection until the target offers a claim: when the connection ends before that, the copy
-// is removed. From then on it stays until the outcome is known (arrival.cc).
+// is removed. From then on it stays until the outcome is known (moves/target.cc).
 #pragma once
 
 #include <atomic>

@@ -38,8 +38,8 @@ Status Settings::check_change(const config::Config& old, const config::Config& f
     return fail(config::set_failed("appendonly", "the files are being loaded"));
   }
   if (fresh.acknowledge == config::Acknowledge::kReplica && old.acknowledge != fresh.acknowledge) {
-    const std::string obstacle = cluster::obstacle_to_rosters(*state_.view());
-    if (!obstacle.empty()) return fail(config::set_failed("acknowledge", obstacle));
+    const Status possible = cluster::check_in_sync_sets(*state_.view());
+    if (!possible) return fail(config::set_failed("acknowledge", possible.error().text));
   }
   // The other nodes would send their password to that address.
   if (config::live_of(old).logs_in_as_node && (fresh.cluster_announce_ip != old.cluster_announce_ip ||

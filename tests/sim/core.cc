@@ -4,12 +4,17 @@
 namespace guccho::sim {
 namespace {
 
+// An audit visits all nodes, which would triple the time of a run with 120 of them.
+constexpr size_t kMaxAuditedNodes = 32;
+
 class CurrentCore final : public Core {
  public:
   explicit CurrentCore(cluster::Member member) : member_(std::move(member)) {}
 
   cluster::Effects step(Instant now, UnixMillis wall, const cluster::Event& event) override {
-    return member_.step(now, wall, event);
+    cluster::Effects effects = member_.step(now, wall, event);
+    if (member_.view()->nodes.size() <= kMaxAuditedNodes) member_.audit();
+    return effects;
   }
   std::vector<cluster::Effect> signs_of_life(Micros waited) const override { return member_.signs_of_life(waited); }
 

@@ -9,12 +9,12 @@ Round::Round(const Context& context, bus::Claim subject, Instant ask_at)
     : context_(&context), subject_(std::move(subject)), ask_at_(ask_at) {}
 
 bool Round::is_current() const {
-  return electorate_tag_ == electorate_tag(context_->voters_->list());
+  return electorate_tag_ == context_->voters_->list_tag();
 }
 
 void Round::add(std::vector<NodeId>& answers, const NodeId& voter) {
   if (!is_current()) {
-    electorate_tag_ = electorate_tag(context_->voters_->list());
+    electorate_tag_ = context_->voters_->list_tag();
     accepted_.clear();
     refused_.clear();
   }

@@ -1,6 +1,7 @@
 // One protocol's state for each node. A node that the protocol has not touched has the default value.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <vector>
@@ -13,26 +14,37 @@ template <class T>
 class PerNode {
  public:
   const T& operator[](const Node& node) const {
-    const bool is_set =
-        node.index < entries_.size() && entries_[node.index] && entries_[node.index]->serial == node.serial;
-    return is_set ? entries_[node.index]->value : kDefault;
+    const Entry* entry = find(node);
+    return entry != nullptr ? entry->value : kDefault;
   }
   // The reference is valid until the node is removed.
   T& operator[](const Node& node) {
-    if (node.index >= entries_.size()) entries_.resize(node.index + 1);
-    std::unique_ptr<Entry>& entry = entries_[node.index];
-    if (!entry || entry->serial != node.serial) entry = std::make_unique<Entry>(Entry{node.serial, T()});
-    return entry->value;
+    Entry* entry = find(node);
+    return entry != nullptr ? entry->value : add(node);
   }
 
  private:
   struct Entry {
-    uint64_t serial;
+    uint64_t serial;  // zero in an unused entry
     T value;
   };
+  static constexpr size_t kChunk = 16;
+
+  Entry* find(const Node& node) const {
+    Entry* entry =
+        node.index / kChunk < chunks_.size() ? &(*chunks_[node.index / kChunk])[node.index % kChunk] : nullptr;
+    return entry != nullptr && entry->serial == node.serial ? entry : nullptr;
+  }
+  T& add(const Node& node) {
+    while (chunks_.size() <= node.index / kChunk) chunks_.push_back(std::make_unique<std::array<Entry, kChunk>>());
+    Entry& entry = (*chunks_[node.index / kChunk])[node.index % kChunk];
+    entry.serial = node.serial;
+    entry.value = kDefault;
+    return entry.value;
+  }
 
   static inline const T kDefault = T();
-  std::vector<std::unique_ptr<Entry>> entries_;
+  std::vector<std::unique_ptr<std::array<Entry, kChunk>>> chunks_;
 };
 
 }  // namespace guccho::cluster

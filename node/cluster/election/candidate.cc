@@ -73,7 +73,7 @@ void Election::send_request(const Collecting& attempt, const Node& to) {
         {.primary = self_->id, .epoch = ConfigEpoch(attempt.epoch.value), .members = {attempt.predecessor}});
     m.body = std::move(body);
   }
-  links_->send(to, std::move(m));
+  links_->send_message(to, std::move(m));
 }
 
 void Election::ask_for_votes(Turn turn) {

@@ -159,7 +159,7 @@ void Election::begin_attempt(bool is_forced) {
                             copy_->replication().offset.value));
   // The siblings need this replica's offset to know their own rank.
   for (const Node* sibling : electable_siblings()) {
-    if (links_->is_open(*sibling)) gossip_->send(*sibling, bus::MessageType::kPong);
+    if (links_->is_open(*sibling)) gossip_->send_heartbeat(*sibling, bus::MessageType::kPong);
   }
 }
 

@@ -67,7 +67,7 @@ void Election::send_vote(const Node& candidate) {
   m.header.current_epoch = acceptor_->last_vote();
   if (candidate.version.knows_claims())
     m.body = bus::ClaimBody{.ledger = acceptor_->ledger(), .witness = copy_->witness_for(candidate)};
-  links_->send(candidate, std::move(m));
+  links_->send_message(candidate, std::move(m));
 }
 
 void Election::on_vote_request(const Node& candidate, const bus::Message& m) {

@@ -47,7 +47,7 @@ Answer ManualFailover::handle(const request::Failover& r) {
       break;
     case Mode::kDefault:
       step_->log(LogLevel::kWarning, "Manual failover: asking the primary to pause its writes.");
-      links_->send(*self_->primary, bus::MessageType::kManualFailoverStart, bus::EmptyBody());
+      links_->send_message(*self_->primary, bus::MessageType::kManualFailoverStart, bus::EmptyBody());
       break;
   }
   return "OK";

@@ -88,7 +88,7 @@ uint64_t Gossip::hash_of_own_facts() const {
 
 // Each digest is a sum over the nodes, so their order does not matter.
 void Gossip::update_digests() {
-  digests_ = {.state = electorate_digest(voters_->list()) + static_cast<uint32_t>(voters_->list().version)};
+  digests_ = {.state = voters_->list_digest() + static_cast<uint32_t>(voters_->list().version)};
   bool has_older = false;
   for (const Node* n : *nodes_) {
     if (n->in_handshake()) continue;

@@ -38,7 +38,7 @@ class Gossip : Context {
 
   // --- heartbeats (heartbeats.cc) ---
   // The peer's link must be open.
-  void send(const Node& to, bus::MessageType type);
+  void send_heartbeat(const Node& to, bus::MessageType type);
   void send_ping(const Node& to);
   void ping_replicas();
   // Answers a PING or a MEET. `to` is null for a stranger.
@@ -75,7 +75,7 @@ class Gossip : Context {
   void sweep();
 
   bus::Extensions extensions_for(const Node* to) const;
-  void send(LinkId link, bus::MessageType type, const Node* to, bus::PingBody body);
+  void send_heartbeat(LinkId link, bus::MessageType type, const Node* to, bus::PingBody body);
 
   // entries.cc
   Entries choose_entries(const Node* to);

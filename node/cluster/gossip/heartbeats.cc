@@ -48,23 +48,23 @@ bus::Extensions Gossip::extensions_for(const Node* to) const {
   return x;
 }
 
-void Gossip::send(LinkId link, bus::MessageType type, const Node* to, bus::PingBody body) {
+void Gossip::send_heartbeat(LinkId link, bus::MessageType type, const Node* to, bus::PingBody body) {
   bus::Message m{links_->make_header(type, to), std::move(body)};
   m.header.message_flags |= bus::kMessageExtensions;  // The flag says that this node can read extensions.
-  links_->send(link, std::move(m));
+  links_->send_message(link, std::move(m));
   if (to == nullptr || link != links_->link_of(*to) || type == bus::MessageType::kPong) return;
   availability_->note_ping(*to);
   if (type == bus::MessageType::kPing) failures_->note_ping(*to);
 }
 
-void Gossip::send(const Node& to, bus::MessageType type) {
+void Gossip::send_heartbeat(const Node& to, bus::MessageType type) {
   Entries entries = choose_entries(&to);
   if (type == bus::MessageType::kMeet) add_slot_owners(entries);
-  send(links_->link_of(to), type, &to, {std::move(entries), extensions_for(&to)});
+  send_heartbeat(links_->link_of(to), type, &to, {std::move(entries), extensions_for(&to)});
 }
 
 void Gossip::send_ping(const Node& to) {
-  if (links_->is_open(to)) send(to, bus::MessageType::kPing);
+  if (links_->is_open(to)) send_heartbeat(to, bus::MessageType::kPing);
 }
 
 void Gossip::ping_replicas() {
@@ -74,11 +74,11 @@ void Gossip::ping_replicas() {
 void Gossip::send_pong(LinkId link, const Node* to, const bus::PingBody& ping) {
   Entries entries = choose_entries(to);
   if (to != nullptr && (is_flat_ || to->is_guccho())) add_answers(ping, entries);
-  send(link, bus::MessageType::kPong, to, {std::move(entries), extensions_for(to)});
+  send_heartbeat(link, bus::MessageType::kPong, to, {std::move(entries), extensions_for(to)});
 }
 
 void Gossip::send_greeting(LinkId link, bus::MessageType type, const Node* to) {
-  send(link, type, to, {});
+  send_heartbeat(link, type, to, {});
 }
 
 // The forgotten node has no other way to learn that its subscribers get no more messages from here.
@@ -86,14 +86,14 @@ void Gossip::send_farewell(const Node& to) {
   if (!to.is_guccho() || !links_->is_open(to) || to.in_handshake()) return;
   bus::Extensions x = extensions_for(&to);
   x.forgotten = {{to.id, static_cast<uint64_t>(kForgetBan.count())}};
-  send(links_->link_of(to), bus::MessageType::kPong, &to, {.extensions = std::move(x)});
+  send_heartbeat(links_->link_of(to), bus::MessageType::kPong, &to, {.extensions = std::move(x)});
   links_->close_after_sending(to);
 }
 
 void Gossip::broadcast_pong() {
   announced_facts_ = hash_of_own_facts();
   for (const Node* n : *nodes_) {
-    if (n->is_peer() && links_->is_open(*n)) send(*n, bus::MessageType::kPong);
+    if (n->is_peer() && links_->is_open(*n)) send_heartbeat(*n, bus::MessageType::kPong);
   }
 }
 
@@ -123,7 +123,8 @@ void Gossip::ping_at_random() {
   if (oldest == nullptr) return;
   Entries entries = choose_entries(oldest);
   add_questions(entries);
-  send(links_->link_of(*oldest), bus::MessageType::kPing, oldest, {std::move(entries), extensions_for(oldest)});
+  send_heartbeat(links_->link_of(*oldest), bus::MessageType::kPing, oldest,
+                 {std::move(entries), extensions_for(oldest)});
 }
 
 // Returns when the peer gets its next PING. An unanswered PING is repeated, since its link may have been replaced.

@@ -17,7 +17,7 @@ void Incarnations::on_handshake(const Node& peer, const bus::Header& h) {
   peers_[peer] = {.incarnation = h.own ? h.own->incarnation : 0, .answered_at = now()};
 }
 
-void Incarnations::accept(const Node& peer, uint32_t incarnation) {
+void Incarnations::accept_process(const Node& peer, uint32_t incarnation) {
   Peer& known = peers_[peer];
   if (std::exchange(known.incarnation, incarnation) == incarnation) return;
   known.answered_at.reset();
@@ -36,7 +36,7 @@ void Incarnations::reject(const Node& sender, const MessageReceived& e) {
   if (!wants_answer || !sender_version(h).knows_histories()) return;
   bus::Message rejection{links_->make_header(bus::MessageType::kPong, nullptr), bus::PingBody()};
   rejection.header.own->rejects_incarnation = true;
-  links_->send(e.link, std::move(rejection));
+  links_->send_message(e.link, std::move(rejection));
 }
 
 // In a large cluster the last answer may be old because nobody has asked. So a PING must be overdue too.
@@ -73,7 +73,7 @@ bool Incarnations::admits_process(const Node& sender, const MessageReceived& e) 
     reject(sender, e);
     return false;
   }
-  accept(sender, incarnation);
+  accept_process(sender, incarnation);
   if (is_answer) {
     peer.answered_at = now();
     peer.rejected_us_at.reset();

@@ -49,7 +49,7 @@ class Incarnations : Context {
     Instant former_told_at{};
   };
 
-  void accept(const Node& peer, uint32_t incarnation);
+  void accept_process(const Node& peer, uint32_t incarnation);
   void reject(const Node& sender, const MessageReceived& e);
   bool still_answers(const Node& peer) const;
   bool rejects_this_process(const Node& peer) const;

@@ -28,7 +28,7 @@ const Node* Links::node_at(LinkId link) const {
   return found == by_id_.end() ? nullptr : found->second;
 }
 
-void Links::connect(const Node& node, OpenLink where) {
+void Links::begin_connecting(const Node& node, OpenLink where) {
   Peer& peer = peers_[node];
   peer.state = State::kConnecting;
   peer.id = where.link = reserve();
@@ -49,7 +49,8 @@ void Links::detach(const Node& node) {
 }
 
 void Links::open(const Node& node) {
-  if (!has_link(node) && has_address(node)) connect(node, {.ip = node.address.ip, .bus_port = node.address.bus_port});
+  if (!has_link(node) && has_address(node))
+    begin_connecting(node, {.ip = node.address.ip, .bus_port = node.address.bus_port});
 }
 
 void Links::close(const Node& node) {
@@ -145,7 +146,7 @@ void Links::maintain(const Node& node) {
       peers_[node].hostname_tried_at = now();
       // The members of a cluster usually have the same bus port.
       const uint16_t bus_port = node.address.bus_port != 0 ? node.address.bus_port : self_->address.bus_port;
-      connect(node, {.bus_port = bus_port, .hostname = node.hostname});
+      begin_connecting(node, {.bus_port = bus_port, .hostname = node.hostname});
     }
     open(node);
   }

@@ -53,9 +53,9 @@ class Links : Context {
 
   // --- messages (messages.cc) ---
   bus::Header make_header(bus::MessageType type, const Node* to) const;
-  void send(LinkId link, bus::Message message);
-  void send(const Node& to, bus::Message message);
-  void send(const Node& to, bus::MessageType type, bus::Body body);
+  void send_message(LinkId link, bus::Message message);
+  void send_message(const Node& to, bus::Message message);
+  void send_message(const Node& to, bus::MessageType type, bus::Body body);
   void broadcast(bus::MessageType type, const bus::Body& body);
   // These three send nothing to a node that would not understand the message. A claim message carries the ledger.
   void send_claim(const Node& to, bus::ClaimBody::Step step, const bus::Claim& claim = {});
@@ -80,7 +80,7 @@ class Links : Context {
     Instant hostname_tried_at{};
   };
 
-  void connect(const Node& node, OpenLink where);
+  void begin_connecting(const Node& node, OpenLink where);
   void detach(const Node& node);
   Micros reconnect_pause(const Node& node) const;
   Instant hostname_due_at(const Node& node) const;

@@ -25,9 +25,9 @@ bus::OwnHeader Links::make_own_header(const Node* to) const {
   if (to == nullptr || !to->is_guccho()) return own;
   own.meant = true;
   own.by_list = voters_->votes_by_list();
-  own.electorate_tag = electorate_tag(voters_->list());
+  own.electorate_tag = voters_->list_tag();
   if (voters_->list().version == 0) return own;
-  own.electorate_digest = electorate_digest(voters_->list());
+  own.electorate_digest = voters_->list_digest();
   own.list_accepted = voters_->may_have_accepted();
   own.unsure = voters_->is_unsure();
   return own;
@@ -60,29 +60,30 @@ bus::Header Links::make_header(bus::MessageType type, const Node* to) const {
   return h;
 }
 
-void Links::send(LinkId link, bus::Message message) {
+void Links::send_message(LinkId link, bus::Message message) {
   const auto type = static_cast<size_t>(message.header.type);
   if (type < step_->stats.sent.size()) ++step_->stats.sent[type];
   step_->emit(SendMessage{link, std::make_shared<const bus::Message>(std::move(message))});
 }
 
-void Links::send(const Node& to, bus::Message message) {
-  if (is_open(to)) send(link_of(to), std::move(message));
+void Links::send_message(const Node& to, bus::Message message) {
+  if (is_open(to)) send_message(link_of(to), std::move(message));
 }
 
-void Links::send(const Node& to, bus::MessageType type, bus::Body body) {
-  if (is_open(to)) send(link_of(to), {make_header(type, &to), std::move(body)});
+void Links::send_message(const Node& to, bus::MessageType type, bus::Body body) {
+  if (is_open(to)) send_message(link_of(to), {make_header(type, &to), std::move(body)});
 }
 
 void Links::broadcast(bus::MessageType type, const bus::Body& body) {
   for (const Node* n : *nodes_) {
-    if (n->is_peer()) send(*n, type, body);
+    if (n->is_peer()) send_message(*n, type, body);
   }
 }
 
 void Links::send_claim(const Node& to, bus::ClaimBody::Step step, const bus::Claim& claim) {
   if (!to.version.knows_claims() || !is_open(to) || to.in_handshake()) return;
-  send(to, bus::MessageType::kClaim, bus::ClaimBody{.step = step, .claim = claim, .ledger = acceptor_->ledger()});
+  send_message(to, bus::MessageType::kClaim,
+               bus::ClaimBody{.step = step, .claim = claim, .ledger = acceptor_->ledger()});
 }
 
 void Links::send_note(const Node& to, const HealthNote& note) {
@@ -91,7 +92,7 @@ void Links::send_note(const Node& to, const HealthNote& note) {
 
 void Links::send_note(LinkId link, const Node& to, const HealthNote& note) {
   if (to.version.knows_health_notes())
-    send(link, {make_header(bus::MessageType::kModule, &to), print_health_note(note)});
+    send_message(link, {make_header(bus::MessageType::kModule, &to), print_health_note(note)});
 }
 
 std::vector<Effect> Links::signs_of_life() const {
@@ -113,7 +114,7 @@ void Links::on_event(const PublishToCluster& e) {
   const auto type = e.sharded ? bus::MessageType::kPublishShard : bus::MessageType::kPublish;
   for (const Node* n : *nodes_) {
     if (!n->is_peer() || peers_[*n].has_light_frames || (e.sharded && !nodes_->is_shard_peer(*n))) continue;
-    send(*n, type, bus::PublishBody{.channel = e.channel, .message = e.message});
+    send_message(*n, type, bus::PublishBody{.channel = e.channel, .message = e.message});
   }
 }
 

@@ -55,7 +55,7 @@ void Membership::greet(const Node& node) {
     handshake->opening = Handshake::Opening::kAskWhoAnswers;
     return gossip_->send_greeting(links_->link_of(node), bus::MessageType::kPing, &node);
   }
-  gossip_->send(node, node.has(bus::kFlagMeet) ? bus::MessageType::kMeet : bus::MessageType::kPing);
+  gossip_->send_heartbeat(node, node.has(bus::kFlagMeet) ? bus::MessageType::kMeet : bus::MessageType::kPing);
 }
 
 bool Membership::admits_heartbeat(const MessageReceived& e) {
@@ -97,7 +97,7 @@ bool Membership::on_handshake_answer(const Node& node, const MessageReceived& e)
     // A newer peer judges the dispute itself, with the gossip of the MEET.
     if (!sender_version(h).knows_histories() && is_from_rival_cluster(*e.message)) return give_up();
     handshake.is_disputed = known == nullptr && disputes_slots(h) && !has_node_in_common(*e.message);
-    gossip_->send(node, bus::MessageType::kMeet);
+    gossip_->send_heartbeat(node, bus::MessageType::kMeet);
     return false;
   }
   if (known != nullptr) {
@@ -147,7 +147,7 @@ void Membership::repeat_meet(const Node& node) {
   if (peers_[node].forgot_us_until > now()) return;  // A MEET would undo its FORGET.
   if (now() - met->last_meet_at < handshake_timeout()) return;
   met->last_meet_at = now();
-  gossip_->send(node, bus::MessageType::kMeet);
+  gossip_->send_heartbeat(node, bus::MessageType::kMeet);
 }
 
 bool Membership::has_handshake_expired(const Node& node) const {

@@ -56,7 +56,7 @@ void SlotMoves::announce(const Round& round) {
   if (claim.to == self_->id) acceptor_->inherit_promises(ledger);
   for (const Node* n : *nodes_) {
     if (n != self_ && n->version.knows_claims())
-      links_->send(*n, bus::MessageType::kClaim, bus::ClaimBody{.claim = claim, .ledger = ledger});
+      links_->send_message(*n, bus::MessageType::kClaim, bus::ClaimBody{.claim = claim, .ledger = ledger});
   }
 }
 

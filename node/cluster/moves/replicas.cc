@@ -55,8 +55,8 @@ void SlotMoves::tell_replicas() {
   has_told_moves_ = !text.empty();
   for (const Node* replica : self_->replicas) {
     if (replica->is_guccho())
-      links_->send(*replica, bus::MessageType::kModule,
-                   bus::ModuleBody{.module_id = kMovesModule, .type = kMovesType, .payload = text});
+      links_->send_message(*replica, bus::MessageType::kModule,
+                           bus::ModuleBody{.module_id = kMovesModule, .type = kMovesType, .payload = text});
   }
 }
 

@@ -134,7 +134,7 @@ void SlotOwnership::note_unclaimed(const Node& node, ConfigEpoch epoch, const st
 }
 
 void SlotOwnership::send_update(const Node& to, const Node& about) {
-  links_->send(to, bus::MessageType::kUpdate, bus::UpdateBody{about.config_epoch, about.id, claimed_by(about)});
+  links_->send_message(to, bus::MessageType::kUpdate, bus::UpdateBody{about.config_epoch, about.id, claimed_by(about)});
 }
 
 void SlotOwnership::correct_old_claims(const Node& sender, const bus::Header& h) {

@@ -29,7 +29,7 @@ void Voters::adopt(const bus::VoterList& next, MadeBy by) {
   if (has_new_founder) rival_ = {};
   // A node joins a list only while it holds an earlier version. So if a new list names this node, it has lost one.
   if (has_new_founder && by == MadeBy::kOthers && is_on_list(next, self_->id)) has_forgotten_ = true;
-  saved_ = {.list = next, .unsure = by == MadeBy::kOthers && (has_new_founder ? has_forgotten_ : is_unsure())};
+  hold({.list = next, .unsure = by == MadeBy::kOthers && (has_new_founder ? has_forgotten_ : is_unsure())});
   held_since_ = now();
   proposer_ = {};
   // Votes that were given under one version do not count under another.

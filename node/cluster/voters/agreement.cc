@@ -79,7 +79,7 @@ void Voters::ask(Proposer::Phase phase) {
 void Voters::send_ballot(const Node& to, bus::ElectorateBody body) {
   if (!can_read(to, body.value)) return;
   links_->send_claim(to, bus::ClaimBody::Step::kPromises);
-  links_->send(to, bus::MessageType::kElectorate, std::move(body));
+  links_->send_message(to, bus::MessageType::kElectorate, std::move(body));
 }
 
 bus::ElectorateBody Voters::answer(const bus::ElectorateBody& question) {

@@ -16,7 +16,7 @@ constexpr Millis kProposalsEnded{1500};
 }  // namespace
 
 void Voters::restore(const PersistedData& stored) {
-  saved_ = stored.own.electorate;
+  hold(stored.own.electorate);
   has_forgotten_ = stored.own.forgot;
 }
 
@@ -36,7 +36,7 @@ void Voters::start() {
 // After a soft reset, the node may meet its cluster again under the same ID.
 void Voters::reset(bool is_hard) {
   has_forgotten_ = !is_hard && (has_forgotten_ || list().version != 0);
-  saved_ = {.unsure = has_forgotten_};
+  hold({.unsure = has_forgotten_});
   forgot_at_ = now();
   held_since_.reset();
   proposer_ = {};

@@ -5,6 +5,12 @@
 
 namespace guccho::cluster {
 
+void Voters::hold(ElectorateState state) {
+  saved_ = std::move(state);
+  list_tag_ = electorate_tag(list());
+  list_digest_ = electorate_digest(list());
+}
+
 // A single Redis replica is enough. It counts its votes by the slot owners, whose majority need not meet the list's.
 bool Voters::wants_primaries() const {
   return slot_owner_count() >= kMinVoters || std::ranges::any_of(*nodes_, [](const Node* n) {
@@ -35,8 +41,7 @@ bool Voters::is_judge(const Node& node) const {
 
 // Older releases send no digest.
 bool Voters::names_our_list(const bus::OwnHeader& own) const {
-  return own.electorate_tag == electorate_tag(list()) &&
-         (own.electorate_digest == 0 || own.electorate_digest == electorate_digest(list()));
+  return own.electorate_tag == list_tag_ && (own.electorate_digest == 0 || own.electorate_digest == list_digest_);
 }
 
 bool Voters::has_our_founder(const Node& node) const {

@@ -41,6 +41,9 @@ class Voters : Context {
 
   // --- the list (majorities.cc) ---
   const bus::VoterList& list() const { return saved_.list; }
+  // Each header names the list by these two (voter_list.h).
+  uint64_t list_tag() const { return list_tag_; }
+  uint32_t list_digest() const { return list_digest_; }
   // Both of these hold while the list is joint.
   bool votes_by_list() const { return list().version != 0 && !list().primaries; }
   bool votes_by_primaries() const { return !votes_by_list() || list().joint; }
@@ -144,6 +147,7 @@ class Voters : Context {
     uint64_t list_tag = 0;
   };
 
+  void hold(ElectorateState state);
   size_t quorum() const { return voter_count() / 2 + 1; }
   std::vector<NodeId> slot_owners() const;
   bool may_be_replaced_unseen() const;
@@ -178,6 +182,8 @@ class Voters : Context {
   void become_sure_if_harmless();
 
   ElectorateState saved_;
+  uint64_t list_tag_ = 0;
+  uint32_t list_digest_ = 0;
   bool has_forgotten_ = false;
   Instant forgot_at_{};  // the last start or reset
   std::optional<Instant> held_since_;

@@ -29,8 +29,8 @@ std::optional<Database> usable_database(Context& c, int64_t number) {
     return std::nullopt;
   }
   if (number != 0 && !c.caller.from_primary) {
-    if (const std::string error = cluster::databases_refusal(*c.host.cluster.view()); !error.empty()) {
-      c.reply.error(error);
+    if (const Status known = cluster::check_databases(*c.host.cluster.view()); !known) {
+      c.reply.error(known.error().text);
       return std::nullopt;
     }
   }

@@ -1,7 +1,7 @@
 // The fence keeps all replies back while this node cannot know that its slots are still its own. Any thread.
 //
-// It goes up when the process did not run for a while (absence.cc). Peers take a silent control thread for
-// dead, so that thread says until when it sleeps, and all threads check whether it is overdue. The control thread
+// It goes up when the process did not run for a while (availability/presence.cc). Peers take a silent control thread
+// for dead, so that thread says until when it sleeps, and all threads check whether it is overdue. The control thread
 // checks when it wakes. A worker checks before it takes commands and again before replies leave, since it may be the
 // first thread to run again, and may have stood still in between.
 #pragma once

@@ -124,7 +124,9 @@ void Fabric::step(size_t i, const Event& e) {
     after(Millis{1}, [this, i, e] { step(i, e); });
     return;
   }
-  carry_out(i, peers[i].member->step(now, wall, e));
+  Effects effects = peers[i].member->step(now, wall, e);
+  peers[i].member->audit();
+  carry_out(i, std::move(effects));
 }
 
 void Fabric::carry_out(size_t i, Effects fx) {

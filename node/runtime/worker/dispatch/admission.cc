@@ -178,7 +178,8 @@ struct OlderMembers : Check {
   }
   Admitted run(Connection& c, const Dispatch& d) const {
     if (!applies(c, d.spec, Slot()) || !has_effect(d.flags) || !is_about_data(d.spec)) return Admitted::kPassed;
-    return refused(c, &d.spec, cluster::databases_refusal(worker_.view()));
+    const Status known = cluster::check_databases(worker_.view());
+    return known ? Admitted::kPassed : refused(c, &d.spec, known.error().text);
   }
 };
 

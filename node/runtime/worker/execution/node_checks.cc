@@ -34,7 +34,8 @@ bool NodeChecks::look_at_files() {
     const int64_t released = node_.member_gate.released();
     members_lag = node_.log.head() - kMostUnacknowledged > released;
     if (released < 0 && !worker_.routes().keeps_outcomes) {
-      roster_refusal_ = "NOREPLICAS No write can be acknowledged: " + cluster::obstacle_to_rosters(worker_.view());
+      const Status possible = cluster::check_in_sync_sets(worker_.view());
+      roster_refusal_ = "NOREPLICAS No write can be acknowledged: " + (possible ? "" : possible.error().text);
     }
   }
   if (!trouble.refuses_writes) {
