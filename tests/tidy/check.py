@@ -153,7 +153,7 @@ def sources_are_built(tree):
     built = {os.path.normpath(os.path.join(folder, source)) for folder, sources, _ in links.targets.values()
              for source in sources}
     for name in tree.cpp():
-        by_pattern = re.fullmatch(rf"{rules.TYPES}/(registry|\w+/(commands/)?\w+)\.cc", name)
+        by_pattern = re.fullmatch(rf"({rules.TYPES}/(registry|\w+/(commands/)?\w+)|{rules.CORE}/\w+/\w+)\.cc", name)
         if name.endswith(".cc") and name not in built and not by_pattern and not name.startswith(rules.BUILT_WITHOUT_LIST):
             bad.append(f"{name}:1: no CMakeLists.txt builds it")
     return bad

@@ -90,15 +90,16 @@ WALLS = {
 LAYERS = {
     "node/runtime/worker": ["core", "lookup", "connection", "notify", "execution", "tasks", "dispatch", "upkeep"],
     "node/runtime/router": ["links", "forwarding", "fanout", "commit", "transactions", "pubsub", "search"],
-    "node/cluster": ["state", "quorum", "queries", "messages", "peers", "roles", "decisions", "health", "dispatch"],
 }
-ABOVE_ALL_LAYERS = {"node/runtime/worker": ["worker.h", "nested_turn.h"], "node/runtime/router": ["router.h"],
-                    "node/cluster": ["core.h"]}
+ABOVE_ALL_LAYERS = {"node/runtime/worker": ["worker.h", "nested_turn.h"], "node/runtime/router": ["router.h"]}
 # No layer of any folder takes the whole worker.
 WHOLE_WORKER = "node/runtime/worker/worker.h"
-# The rules of this folder form no cycle within a layer either, and only these files see all of its state.
+# Each subfolder is a protocol with private state. CMake builds all sources of these subfolders.
 CORE = "node/cluster"
-USERS_OF_WHOLE_CORE = ["node/cluster/core.h", "node/cluster/member.cc", "node/cluster/state/core_state.cc"]
+USER_OF_WHOLE_CORE = "node/cluster/member.cc"
+# Only these files may get past `private` or `const`: the table for its owner, and two caches.
+LOOPHOLES_OF_CORE = {"node/cluster/common/node_table.h": "friend class", "node/cluster/voters/voters.h": "mutable",
+                     "node/cluster/ownership/slot_ownership.h": "mutable"}
 
 # Only this folder tells value types apart. CMake builds all sources of its subfolders.
 TYPES = "node/types"
@@ -118,7 +119,7 @@ DOOR_CALLS = {
         "node/rdb/load.cc", "node/runtime/worker/execution/eviction.cc"],
     # These give a proof. docs/internals/deletions.md has a row for each.
     r"\bpass_by_order\(": ["node/discard/door.h", "node/discard/door.cc", "node/runtime/data.cc", "node/dataset/load.cc"],
-    r"\bProof::k(?!None)": ["node/discard/door.cc", "node/cluster/view.h", "node/cluster/roles/leftovers.cc"],
+    r"\bProof::k(?!None)": ["node/discard/door.cc", "node/cluster/view.h", "node/cluster/leftovers/leftovers.cc"],
 }
 
 # Folders that compute only: time is passed in, effects are returned. They may link each other, and nothing else of ours
@@ -135,7 +136,7 @@ IMPURE_BASE_HEADERS = ["node/base/clock.h", "node/base/descriptor.h", "node/base
 
 # Libraries that only compute.
 PURE_LIBRARIES = ("fmt/", "openssl/crypto.h", "openssl/sha.h", "nlohmann/", "yaml-cpp/", "re2/", "simdjson.h", "xxhash.h",
-                  "libstemmer.h", "utf8proc.h", "hwy/")
+                  "libstemmer.h", "utf8proc.h", "hwy/", "experimental/propagate_const")
 
 # Standard headers that a pure folder does not include. Every other header that is not of the C++ standard library is
 # refused; <cstdio> is allowed for snprintf, and what it has for files is among the words below.

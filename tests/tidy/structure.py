@@ -1,8 +1,7 @@
-"""Checks that knowledge stays in its home: value types, command names, and the layers of a worker and of the core."""
+"""Checks that knowledge stays in its home: value types, command names, the layers of a worker, and the state of the core."""
 
 import re
 from collections.abc import Iterator
-from graphlib import CycleError, TopologicalSorter
 from itertools import pairwise
 
 from tidy import rules
@@ -76,17 +75,13 @@ def includes_of_higher_layers(sources: Sources) -> Iterator[str]:
 
 
 def tangles_of_the_core(sources: Sources) -> Iterator[str]:
-    """A header and its source count as one rule."""
-    uses: dict[str, set[str]] = {}
-    for name, text in sources.items():
+    """The compiler keeps each protocol's state private and const, unless a file takes one of these ways around it."""
+    for name, whole in sources.items():
         if not name.startswith(rules.CORE + "/"):
             continue
-        rule = name.rpartition(".")[0]
-        uses.setdefault(rule, set()).update(set(re.findall(rf'#include "({rules.CORE}/\w+/\w+)\.h"', text)) - {rule})
-        whole = re.search(r'/core(_state)?\.h"', text)
-        if whole and name not in rules.USERS_OF_WHOLE_CORE:
-            yield f"{name}:{line_of(text, whole.start())}: takes the whole core; list the parts that it needs"
-    try:
-        TopologicalSorter(uses).prepare()
-    except CycleError as error:
-        yield f"{min(error.args[1])}.h:1: these rules use each other: {', '.join(sorted(set(error.args[1])))}"
+        text = without_comments(whole)
+        if (core := re.search(r'/core\.h"', text)) and name != rules.USER_OF_WHOLE_CORE:
+            yield f"{name}:{line_of(text, core.start())}: takes the whole core; use the context"
+        for loophole in re.finditer(r"\b(friend class|mutable|const_cast)\b", text):
+            if name.count("/") > 2 and loophole[1] != rules.LOOPHOLES_OF_CORE.get(name):
+                yield f"{name}:{line_of(text, loophole.start())}: `{loophole[1]}` opens a protocol's state"

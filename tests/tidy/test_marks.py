@@ -1,10 +1,8 @@
-"""Each rare branch of the cluster core is demanded by a run of the simulator, and its rules form no cycle."""
+"""Each rare branch of the cluster core is demanded by a run of the simulator."""
 
 import re
 import unittest
 from pathlib import Path
-
-from tidy import structure
 
 ROOT = Path(__file__).parents[2]
 
@@ -15,8 +13,3 @@ class Core(unittest.TestCase):
         runs = "".join(path.read_text() for path in (ROOT / "tests/sim").rglob("CMakeLists.txt"))
         demanded = ",".join(re.findall(r"(?:--reach|REACH) ([a-z,-]+)", runs))
         self.assertEqual(set(marks), set(demanded.split(",")))
-
-    def test_two_rules_that_use_each_other_are_found(self):
-        sources = {"node/cluster/roles/a.h": '#include "node/cluster/roles/b.h"',
-                   "node/cluster/roles/b.cc": '#include "node/cluster/roles/a.h"'}
-        self.assertIn("these rules use each other", "".join(structure.tangles_of_the_core(sources)))
