@@ -33,7 +33,9 @@ class JsonOfValkey(ImportCase):
                                  *self.write("gone", 1), ("DEL", "gone"), ("INCR", "plain")])
         Program("takeover", "--to", uri(node)).result()
         program.result()
-        self.assertEqual(node.call("MGET", "a", "gone", "plain", *(f"b{turn}" for turn in range(20))), [None, None, b"20"] + [b"13"] * 20)
+        self.assertEqual(
+            node.call("MGET", "a", "gone", "plain", *(f"b{turn}" for turn in range(20))), [None, None, b"20"] + [b"13"] * 20
+        )
         self.assertGreater(node.call("TTL", "b0"), 0)
         with node.connect() as client:
             self.assertEqual(client.pipeline([("SELECT", 1), ("GET", "c")]), ["OK", b"12"])
@@ -85,9 +87,43 @@ class Indexes(ImportCase):
         self.addCleanup(self.front.server_close)
         self.addCleanup(self.front.shutdown)
         self.source.call("HSET", "k:1", "t", "grüne Tees", "g", "A;b")
-        self.search.call("FT.CREATE", "first", "PREFIX", 1, "k:", "LANGUAGE", "german", "STOPWORDS", 1, "der", "SCHEMA", "t", "AS", "name",
-                         "TEXT", "WEIGHT", 2, "SORTABLE", "g", "TAG", "SEPARATOR", ";", "CASESENSITIVE", "v", "VECTOR", "HNSW", 8,
-                         "TYPE", "FLOAT16", "DIM", 3, "DISTANCE_METRIC", "COSINE", "M", 5)
+        self.search.call(
+            "FT.CREATE",
+            "first",
+            "PREFIX",
+            1,
+            "k:",
+            "LANGUAGE",
+            "german",
+            "STOPWORDS",
+            1,
+            "der",
+            "SCHEMA",
+            "t",
+            "AS",
+            "name",
+            "TEXT",
+            "WEIGHT",
+            2,
+            "SORTABLE",
+            "g",
+            "TAG",
+            "SEPARATOR",
+            ";",
+            "CASESENSITIVE",
+            "v",
+            "VECTOR",
+            "HNSW",
+            8,
+            "TYPE",
+            "FLOAT16",
+            "DIM",
+            3,
+            "DISTANCE_METRIC",
+            "COSINE",
+            "M",
+            5,
+        )
 
     def start_import(self, *flags):
         return self.start("import", "--from", f"redis://127.0.0.1:{self.front.port}", "--to", uri(self.node), *flags)

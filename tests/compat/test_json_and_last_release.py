@@ -54,12 +54,29 @@ class LastRelease(TransferCase):
         first.call("FT.CREATE", "i", "SCHEMA", "t", "TEXT")
         for server, key in ((first, "b"), (second, "a")):
             server.call("HSET", key, "t", "আমি গান গাই। “hello world” l’utilisateur 文件系统 Straße 5€")
-        queries = ['"গান গাই।"', '"গান গাই"', "গাই", "“hello", '"hello world"', "l’util*", "utilis*", "文件系统", "文件*", "*件系*", "文件",
-                   "straße", "5€", "%straßa%", "w'l’*r'"]
+        queries = [
+            '"গান গাই।"',
+            '"গান গাই"',
+            "গাই",
+            "“hello",
+            '"hello world"',
+            "l’util*",
+            "utilis*",
+            "文件系统",
+            "文件*",
+            "*件系*",
+            "文件",
+            "straße",
+            "5€",
+            "%straßa%",
+            "w'l’*r'",
+        ]
 
         def counts(server):
-            return [until(lambda query=query: server.call("FT.SEARCH", "i", query, "WITHSCORES", "DIALECT", 2), 30, "it answers")[0]
-                    for query in queries]
+            return [
+                until(lambda query=query: server.call("FT.SEARCH", "i", query, "WITHSCORES", "DIALECT", 2), 30, "it answers")[0]
+                for query in queries
+            ]
 
         before = counts(first)
         for upgraded in cluster.servers:
@@ -69,7 +86,9 @@ class LastRelease(TransferCase):
             upgraded.start()
             cluster.wait_healthy()
             for server in cluster.servers:
-                self.assertEqual([query for query, old, new in zip(queries, before, counts(server), strict=True) if new < old], [])
+                self.assertEqual(
+                    [query for query, old, new in zip(queries, before, counts(server), strict=True) if new < old], []
+                )
             if upgraded is first:
                 self.assertIn("0.5.0", str(first.ask("FT.CREATE", "j", "FOLDACCENTS", "SCHEMA", "t", "TEXT")))
         self.assertEqual((min(before), counts(first)), (0, [2] * len(queries)))

@@ -30,7 +30,9 @@ class Batches(RouterCase):
 
     def test_the_transactions_of_a_pipeline_have_one_commit_and_their_own_replies(self):
         steps = self.steps_at_second()
-        replies = self.transactions([("INCR", A), ("INCR", B)], [("INCR", B)], [("DEL", A, C), ("GET", B)], [("LPOP", B), ("INCR", A)])
+        replies = self.transactions(
+            [("INCR", A), ("INCR", B)], [("INCR", B)], [("DEL", A, C), ("GET", B)], [("LPOP", B), ("INCR", A)]
+        )
         self.assertEqual(replies[:3], [[1, 1], [2], [2, b"2"]])
         self.assertEqual([str(reply).split()[0] for reply in replies[3]], ["WRONGTYPE", "1"])
         self.assertLessEqual(self.steps_at_second() - steps, 4)

@@ -136,26 +136,43 @@ class Files(RestoreCase):
         self.assertEqual((self.node.call("KEYS", "*"), self.node.call("TTL", "k")), ([b"k"], -1))
 
     def test_the_first_index_of_redis_is_named_and_a_selection_passes_over_modules(self):
-        of_search = b"\x81" + sum("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".index(letter) << (58 - 6 * place)
-                                  for place, letter in enumerate("ft_index0")).to_bytes(8, "big")
+        of_search = b"\x81" + sum(
+            "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".index(letter) << (58 - 6 * place)
+            for place, letter in enumerate("ft_index0")
+        ).to_bytes(8, "big")
         index = b"\xf7" + of_search + b"\x02\x01\x02\x01\x05" + text(b"books\0") + b"\0"
         self.expect_refused(rdb(index), "such as books.*guccho import")
-        content = rdb(index, b"\x07" + text(b"doc") + JSON_TYPE + b"\x05" + text(b"{}") + b"\0", string(b"k")) + aof("BF.ADD f 1", "SET k 2")
+        content = rdb(index, b"\x07" + text(b"doc") + JSON_TYPE + b"\x05" + text(b"{}") + b"\0", string(b"k")) + aof(
+            "BF.ADD f 1", "SET k 2"
+        )
         self.start("restore", "--from", self.place(content), "--to", uri(self.node), "--match", "k").result()
         self.assertEqual(self.node.call("GET", "k"), b"2")
-        self.assertIn("ReJSON-RL", self.start("restore", "--from", self.place(content), "--to", uri(self.node), "--match", "d*").error())
+        self.assertIn(
+            "ReJSON-RL", self.start("restore", "--from", self.place(content), "--to", uri(self.node), "--match", "d*").error()
+        )
 
     def test_json_commands_keep_the_meaning_that_their_server_gave_them(self):
         def of(field, version, *lines):
             return rdb(b"\xfa" + text(field) + text(version)) + aof(*lines)
 
-        self.expect_refused(of(b"valkey-ver", b"9.1.0", 'JSON.SET a $ {"s":"x"}', "JSON.CLEAR a $.s"), '"JSON.CLEAR" of "a".*BGREWRITEAOF')
-        self.expect_refused(of(b"redis-ver", b"8.8.0", "JSON.SET a $ []", "RENAME a b", "JSON.ARRINSERT b $ 5 1"), "JSON.ARRINSERT")
+        self.expect_refused(
+            of(b"valkey-ver", b"9.1.0", 'JSON.SET a $ {"s":"x"}', "JSON.CLEAR a $.s"), '"JSON.CLEAR" of "a".*BGREWRITEAOF'
+        )
+        self.expect_refused(
+            of(b"redis-ver", b"8.8.0", "JSON.SET a $ []", "RENAME a b", "JSON.ARRINSERT b $ 5 1"), "JSON.ARRINSERT"
+        )
         latin_1 = b"\x07" + text(b"menu") + JSON_TYPE[:-1] + b"\x03\x05" + text(b'"caf\xe9"') + b"\0"
         self.expect_refused(rdb(latin_1), "in the key menu")
         self.restore(of(b"valkey-ver", b"9.1.0", "JSON.SET a $ 1", f"PEXPIREAT a {FAR}", "JSON.SET a . 2")).result()
         self.assertEqual([self.node.call("JSON.GET", "a"), self.node.call("TTL", "a")], [b"2", -1])
-        emptied = ('JSON.SET a $ {"k":1}', "JSON.DEL a $.k", "JSON.SET b $ []", "JSON.DEL b $[0]", 'JSON.SET c $ [1,2]', "JSON.DEL c $[0]")
+        emptied = (
+            'JSON.SET a $ {"k":1}',
+            "JSON.DEL a $.k",
+            "JSON.SET b $ []",
+            "JSON.DEL b $[0]",
+            "JSON.SET c $ [1,2]",
+            "JSON.DEL c $[0]",
+        )
         for version, keys in ((b"7.4.0", [b"a", b"b", b"c"]), (b"8.0.0", [b"b", b"c"])):
             self.restore(of(b"redis-ver", version, *emptied)).result()
             self.assertEqual(sorted(self.node.call("KEYS", "*")), keys)

@@ -26,8 +26,13 @@ class Transactions(RouterCase):
     def test_a_write_after_a_search_discards_the_transaction(self):
         client = self.raw(self.routed(3, 0).servers[0])
         client.call("FT.CREATE", "i", *SCHEMA)
-        for search, write in ((COUNT, ("DEL", B)), (COUNT, ("EVAL", "return 1", 1, B)), (COUNT, ("SELECT", 1)),
-                              (("FT.DROPINDEX", "i", "DD"), ("HSET", B, "t", "tea")), (("FT.CREATE", "j", *SCHEMA), ("FLUSHALL",))):
+        for search, write in (
+            (COUNT, ("DEL", B)),
+            (COUNT, ("EVAL", "return 1", 1, B)),
+            (COUNT, ("SELECT", 1)),
+            (("FT.DROPINDEX", "i", "DD"), ("HSET", B, "t", "tea")),
+            (("FT.CREATE", "j", *SCHEMA), ("FLUSHALL",)),
+        ):
             replies = client.pipeline([("MULTI",), ("HSET", A, "t", "tea"), search, write, ("EXEC",)])
             self.assertIn("runs after the commit", str(replies[3]))
             self.assertIn("EXECABORT", str(replies[4]))
@@ -43,7 +48,9 @@ class Transactions(RouterCase):
                 other.call("HSET", key, "t", "tea")
                 self.assertIsNone(transaction(client, ("FT.CREATE", "i", *SCHEMA)))
                 client.call("WATCH", key)
-                self.assertEqual(transaction(client, ("FT.CREATE", "i", *SCHEMA), ("HSET", key, "t", "milk"), COUNT), ["OK", 0, [0]])
+                self.assertEqual(
+                    transaction(client, ("FT.CREATE", "i", *SCHEMA), ("HSET", key, "t", "milk"), COUNT), ["OK", 0, [0]]
+                )
                 client.call("FT.DROPINDEX", "i")
 
     def test_the_cluster_port_still_redirects_the_keys(self):
@@ -67,11 +74,56 @@ class Hybrid(RouterCase):
         knn = ("VSIM", "@v", "$q", "KNN", 2, "K", 2)
         self.assertEqual(self.rows(client, "tea", *knn, "COMBINE", "RRF", 2, "CONSTANT", 0),
                          [{"__key": key, "__score": "1"} for key in ("both", "near", "text")])
-        self.assertEqual(self.rows(client, "tea", "SCORER", "DISMAX", "YIELD_SCORE_AS", "a", *knn, "YIELD_SCORE_AS", "b", "COMBINE",
-                                   "LINEAR", 6, "ALPHA", 1, "BETA", 10, "YIELD_SCORE_AS", "sum", "LOAD", 1, "@n"),
-                         [{"b": "1", "sum": "10", "n": "0"}, {"a": "1", "b": "0.5", "sum": "6", "n": "1"}, {"a": "2", "sum": "2", "n": "9"}])
-        self.assertEqual(self.rows(client, "none", "VSIM", "@v", "$q", "RANGE", 2, "RADIUS", 30, "FILTER", "@n:[1 +inf]", "GROUPBY", 0,
-                                   "REDUCE", "SUM", 1, "@n", "AS", "all"), [{"all": "6"}])
+        self.assertEqual(
+            self.rows(
+                client,
+                "tea",
+                "SCORER",
+                "DISMAX",
+                "YIELD_SCORE_AS",
+                "a",
+                *knn,
+                "YIELD_SCORE_AS",
+                "b",
+                "COMBINE",
+                "LINEAR",
+                6,
+                "ALPHA",
+                1,
+                "BETA",
+                10,
+                "YIELD_SCORE_AS",
+                "sum",
+                "LOAD",
+                1,
+                "@n",
+            ),
+            [{"b": "1", "sum": "10", "n": "0"}, {"a": "1", "b": "0.5", "sum": "6", "n": "1"}, {"a": "2", "sum": "2", "n": "9"}],
+        )
+        self.assertEqual(
+            self.rows(
+                client,
+                "none",
+                "VSIM",
+                "@v",
+                "$q",
+                "RANGE",
+                2,
+                "RADIUS",
+                30,
+                "FILTER",
+                "@n:[1 +inf]",
+                "GROUPBY",
+                0,
+                "REDUCE",
+                "SUM",
+                1,
+                "@n",
+                "AS",
+                "all",
+            ),
+            [{"all": "6"}],
+        )
         self.assertEqual(self.rows(client, "tea", *knn, "LOAD", 1, "@__key", "SORTBY", 2, "@n", "DESC", "LIMIT", 1, 1),
                          [{"__key": "both", "n": "1"}])
         for wrong, error in ((("VSIM", "@t", "$q"), "not a VECTOR"), (("VSIM", "@v", "$other"), "No such parameter"),
@@ -85,8 +137,12 @@ class Hybrid(RouterCase):
             client.call("FT.CREATE", "i", *SCHEMA)
             client.pipeline([("HSET", f"k{n}", "t", " ".join(dice.choices(["tea", "milk", "pot"], k=dice.randint(1, 5))),
                               "v", vector(dice.randrange(9), dice.randrange(9))) for n in range(400)])
-            results.append([self.rows(client, "tea|pot", "VSIM", "@v", "$q", "KNN", 2, "K", 30, "COMBINE", method, 0, "LIMIT", 0, 100)
-                            for method in ("RRF", "LINEAR")])
+            results.append(
+                [
+                    self.rows(client, "tea|pot", "VSIM", "@v", "$q", "KNN", 2, "K", 30, "COMBINE", method, 0, "LIMIT", 0, 100)
+                    for method in ("RRF", "LINEAR")
+                ]
+            )
         self.assertEqual(results[0], results[1])
         self.assertGreater(len(results[0][0]), 40)
 
@@ -99,7 +155,9 @@ class Libraries(RouterCase):
 
     def test_the_error_for_an_unknown_index_and_the_shape_of_replies(self):
         node = self.server(cluster=False)
-        redis_py, valkey_py, glide = (self.named(node, name, protocol=3) for name in ("redis-py(redisvl)", "valkey-py", "GlidePy"))
+        redis_py, valkey_py, glide = (
+            self.named(node, name, protocol=3) for name in ("redis-py(redisvl)", "valkey-py", "GlidePy")
+        )
         self.assertEqual(str(redis_py.ask("FT.INFO", "i")), "Unknown index name")
         for request in ("FT.INFO", "FT.DROPINDEX"):
             self.assertEqual(str(valkey_py.ask(request, "i")), "Unknown index name: `i` was not found")

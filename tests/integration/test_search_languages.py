@@ -47,15 +47,49 @@ class Languages(TextCase):
 
     def test_scripts_without_spaces(self):
         self.indexed()
-        self.expect({"文件": "zh", "文件系统": "zh", "文": "zh", "统": "zh", "件文": "", "文件内核": "", "统请": "", "linux": "zh",
-                     '"检查 linux 内核"': "zh", '"文件 系统"': "zh", "Linux内核": "zh", "文件*": "zh", "*件系*": "zh", "w'文*统'": "zh",
-                     "ファイル": "ja", "ガイド": "ja", "開け": "ja", "แฟ้ม": "th", "สามารถเปิด": "th", "น้ำ": "th", "สาม*": "th",
-                     "파일": "ko", "\u1111\u1161\u110b\u1175\u11af": "ko"})
+        self.expect(
+            {
+                "文件": "zh",
+                "文件系统": "zh",
+                "文": "zh",
+                "统": "zh",
+                "件文": "",
+                "文件内核": "",
+                "统请": "",
+                "linux": "zh",
+                '"检查 linux 内核"': "zh",
+                '"文件 系统"': "zh",
+                "Linux内核": "zh",
+                "文件*": "zh",
+                "*件系*": "zh",
+                "w'文*统'": "zh",
+                "ファイル": "ja",
+                "ガイド": "ja",
+                "開け": "ja",
+                "แฟ้ม": "th",
+                "สามารถเปิด": "th",
+                "น้ำ": "th",
+                "สาม*": "th",
+                "파일": "ko",
+                "\u1111\u1161\u110b\u1175\u11af": "ko",
+            }
+        )
 
     def test_an_index_may_fold_accents(self):
         self.indexed("FOLDACCENTS", "STOPWORDS", 1, "LÀ")
-        self.expect({"leger": "fr", '"repas LEGER"': "fr", "lé*": "fr", "oeuf": "fr", "елка": "ru", "مَرْحَبًا": "ar", "la leger": "fr",
-                     "किताब": "hi", "कतब": ""})
+        self.expect(
+            {
+                "leger": "fr",
+                '"repas LEGER"': "fr",
+                "lé*": "fr",
+                "oeuf": "fr",
+                "елка": "ru",
+                "مَرْحَبًا": "ar",
+                "la leger": "fr",
+                "किताब": "hi",
+                "कतब": "",
+            }
+        )
         self.assertEqual(self.node.call("FT.INFO", "i")[3], [b"FOLDACCENTS"])
 
     def test_highlights_mark_only_what_was_asked_for(self):
@@ -75,9 +109,17 @@ class OrdinaryInput(TextCase):
         self.indexed()
         self.node.call("HSET", "mail", "g", "a-b@c.d", "t", "write to a-b@c.d", "n", " 7 ")
         self.node.call("HSET", "path", "g", r"x\-y")
-        for query, value, wanted in (("@g:{$p}", "a-b@c.d", "mail"), ("@g:{$p}", r"a\-b\@c\.d", "mail"), ("@g:{$p}", r"x\-y", "path"),
-                                     ("@g:{$p}", " a-b@c.d ", "mail"), ("@g:{$p*}", r"a\-", "mail"), ("@t:$p", "a-b@c.d", "mail"),
-                                     ("@t:$p", "hello world", "en"), ("@t:$p", "world hello", ""), ("@n:[$p $p]", "7", "mail")):
+        for query, value, wanted in (
+            ("@g:{$p}", "a-b@c.d", "mail"),
+            ("@g:{$p}", r"a\-b\@c\.d", "mail"),
+            ("@g:{$p}", r"x\-y", "path"),
+            ("@g:{$p}", " a-b@c.d ", "mail"),
+            ("@g:{$p*}", r"a\-", "mail"),
+            ("@t:$p", "a-b@c.d", "mail"),
+            ("@t:$p", "hello world", "en"),
+            ("@t:$p", "world hello", ""),
+            ("@n:[$p $p]", "7", "mail"),
+        ):
             self.assertEqual(self.found(query, "PARAMS", 2, "p", value), wanted, (query, value))
         self.expect({"h*": "en", "@g:{a*}": "mail"})
         self.assertIn("INFIELDS", str(self.node.ask("FT.SEARCH", "i", "hello", "INFIELDS", 1, "typo")))
@@ -98,8 +140,29 @@ class OrdinaryInput(TextCase):
 
     def test_json_with_many_vectors_and_a_path_without_its_dot(self):
         self.node = self.server(cluster=False)
-        self.node.call("FT.CREATE", "j", "ON", "JSON", "SCHEMA", "$user", "AS", "user", "TAG", "$.chunks[*]", "AS", "v", "VECTOR", "FLAT",
-                       6, "TYPE", "FLOAT32", "DIM", 1536, "DISTANCE_METRIC", "L2")
+        self.node.call(
+            "FT.CREATE",
+            "j",
+            "ON",
+            "JSON",
+            "SCHEMA",
+            "$user",
+            "AS",
+            "user",
+            "TAG",
+            "$.chunks[*]",
+            "AS",
+            "v",
+            "VECTOR",
+            "FLAT",
+            6,
+            "TYPE",
+            "FLOAT32",
+            "DIM",
+            1536,
+            "DISTANCE_METRIC",
+            "L2",
+        )
         self.node.call("JSON.SET", "book", "$", json.dumps({"user": "José", "chunks": [[n] * 1536 for n in range(200)]}))
         nearest = self.node.call("FT.SEARCH", "j", "@user:{josé}=>[KNN 5000000 @v $q AS d]", "RETURN", 2, "__key", "d",
                                  "PARAMS", 2, "q", struct.pack("1536f", *[199] * 1536))

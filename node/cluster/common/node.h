@@ -82,7 +82,7 @@ inline bool has_place(const Node& n) {
 }
 
 inline const Node& primary_or_self(const Node& n) {
-  return n.primary != nullptr ? *n.primary : n;
+  return *(n.primary != nullptr ? n.primary : &n);
 }
 
 inline bool are_of_one_shard(const Node& a, const Node& b) {

@@ -26,17 +26,18 @@ std::string_view Election::describe(Obstacle obstacle) {
       "SmallVoterList: a list of fewer than three voters is being agreed on",
       "StateNotSaved: the epoch of an election could not be written to disk",
       "ClaimOpen: a move of the primary's slots is being decided",
-      "NoMember: this replica may lack acknowledged writes. The primary or a member must come back; or an "
-      "administrator sends CLUSTER FAILOVER FORCE ACCEPT-LOSS",
+      ("NoMember: this replica may lack acknowledged writes. The primary or a member must come back; or an "
+       "administrator sends CLUSTER FAILOVER FORCE ACCEPT-LOSS"),
       "FailoverOff: cluster-replica-no-failover is set",
       "NoAutomaticFailover: fewer than three voters: only a proof of death (CLUSTER FAILOVER TAKEOVER) may raise us",
       "ReplicaDiverged: a write of the primary could not be applied here. CLUSTER FAILOVER FORCE accepts its loss",
-      "CopyOutdated: this replica lacks the keys of slots that have moved to its shard. A node with these keys must "
-      "come back; or an administrator sends CLUSTER FAILOVER FORCE ACCEPT-LOSS",
-      "NoData: we hold none of the primary's data: restarted or attached while it was down. It, or a replica that "
-      "holds it, must come back; or an administrator accepts the loss with CLUSTER FAILOVER FORCE",
-      "DataAgeUnknown: restarted with data from disk while the primary was down: what it acknowledged meanwhile is not "
-      "known. cluster-replica-validity-factor 0 or CLUSTER FAILOVER FORCE accepts that",
+      ("CopyOutdated: this replica lacks the keys of slots that have moved to its shard. A node with these keys must "
+       "come back; or an administrator sends CLUSTER FAILOVER FORCE ACCEPT-LOSS"),
+      ("NoData: we hold none of the primary's data: restarted or attached while it was down. It, or a replica that "
+       "holds it, must come back; or an administrator accepts the loss with CLUSTER FAILOVER FORCE"),
+      ("DataAgeUnknown: restarted with data from disk while the primary was down: what it acknowledged meanwhile is "
+       "not "
+       "known. cluster-replica-validity-factor 0 or CLUSTER FAILOVER FORCE accepts that"),
       "CopyTooOld: disconnected from the primary for longer than cluster-replica-validity-factor allows",
       "PrimaryIsBack: the primary answers again, and may hold more than we do",
       "OlderData: we never synced with the failed primary, and a sibling did",

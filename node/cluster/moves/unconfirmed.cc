@@ -35,7 +35,8 @@ Answer SlotMoves::handle(const request::ClaimReceived& r) {
   const auto source = other_primary(r.from);
   if (!source) return std::unexpected(source.error());
   SlotSet missing = r.slots;
-  if (receiving_.peer != r.from || !(missing -= receiving_.slots).empty())
+  missing -= receiving_.slots;
+  if (receiving_.peer != r.from || !missing.empty())
     return refuse(Refusal::Kind::kSlotNotMoving, "ERR These slots are not being received");
   // A replica with newer data may have replaced the source.
   if (const auto slot = slots_->first_not_of(*source, r.slots))

@@ -28,13 +28,21 @@ def glide():
     client = (api.GlideClusterClient.create(api.GlideClusterClientConfiguration(addresses)) if IS_CLUSTER
               else api.GlideClient.create(api.GlideClientConfiguration(addresses)))
     shape = api.VectorFieldAttributesHnsw(3, api.DistanceMetricType.L2, api.VectorType.FLOAT32)
-    ft.create(client, "places", [api.NumericField("n"), api.TagField("kind"), api.VectorField("v", api.VectorAlgorithm.HNSW, shape)],
-              api.FtCreateOptions(api.DataType.HASH, ["place:"]))
+    ft.create(
+        client,
+        "places",
+        [api.NumericField("n"), api.TagField("kind"), api.VectorField("v", api.VectorAlgorithm.HNSW, shape)],
+        api.FtCreateOptions(api.DataType.HASH, ["place:"]),
+    )
     for number, place in enumerate(PLACES):
-        client.hset(f"place:{number}", {"n": str(number), "kind": "odd" if number % 2 else "even", "v": struct.pack("3f", *place)})
+        client.hset(
+            f"place:{number}", {"n": str(number), "kind": "odd" if number % 2 else "even", "v": struct.pack("3f", *place)}
+        )
     assert int(ft.info(client, "places")[b"num_docs"]) == 9
     assert b"places" in ft.list(client)
-    count, hits = ft.search(client, "places", "@kind:{odd}=>[KNN 2 @v $q]", api.FtSearchOptions(params={"q": struct.pack("3f", 1, 8, 0)}))
+    count, hits = ft.search(
+        client, "places", "@kind:{odd}=>[KNN 2 @v $q]", api.FtSearchOptions(params={"q": struct.pack("3f", 1, 8, 0)})
+    )
     assert (count, list(hits)) == (2, [b"place:7", b"place:5"]), hits
     by_kind = api.FtAggregateGroupBy(["@kind"], [api.FtAggregateReducer("COUNT", [], "count")])
     rows = ft.aggregate(client, "places", "@n:[0 8]", api.FtAggregateOptions(loadFields=["@kind"], clauses=[by_kind]))
