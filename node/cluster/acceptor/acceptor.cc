@@ -1,4 +1,4 @@
-// How promises are made, kept and ended. obstacles.cc says when one stands in the way of a proposal.
+// Makes, stores and ends a voter's promises. obstacles.cc checks whether a promise forbids a new proposal.
 #include "node/cluster/acceptor/acceptor.h"
 
 #include "node/cluster/acceptor/conflicts.h"
@@ -55,7 +55,8 @@ void Acceptor::promise(const Proposal& proposal) {
   switch (proposal.decision) {
     case Decision::kVote:
       epochs_.vote_for(proposer->id);
-      // Other candidates never tell that they have lost.
+      // Keep an open vote only for a candidate that will report the outcome. Redis and older releases never report a
+      // lost election, so their votes would stay open.
       if (proposer->version.knows_claims()) remember_vote({proposer->id, proposer->primary->id, proposal.epoch});
       if (proposal.standing != bus::Standing()) void_in_sync_sets_of(proposer->id, ConfigEpoch(proposal.epoch.value));
       return files_->save_now();
@@ -67,11 +68,11 @@ void Acceptor::promise(const Proposal& proposal) {
     case Decision::kClaim:
       return store_claim(*proposal.claim);
     case Decision::kEpoch:
-      // Each later election in that shard then has a greater epoch.
+      // Promise not to vote up to this epoch, so that any later election in the proposer's shard has a greater epoch.
       if (epochs_.abstain_up_to(proposal.epoch)) files_->save_now();
       return;
     case Decision::kInSyncSet:
-      // Each in-sync set is stored when it arrives, since that can only prevent an election.
+      // Nothing is left to store. Each in-sync set is stored on arrival, since a set can only prevent an election.
       return require(sets_.of(proposer->id) == proposal.set,
                      "a voter confirms only the newest in-sync set that it has");
   }
@@ -97,7 +98,8 @@ void Acceptor::store_in_sync_set(const InSyncSet& set) {
   if (set.primary == self_->shard_primary().id) step_->changed(Urgency::kNow);
 }
 
-// The candidate may have been a primary before. Its members of that time lack the writes of its successors.
+// Stores an empty in-sync set for the candidate, which may have been a primary before. Its in-sync replicas of that
+// time lack the writes of later primaries, so they must not be elected.
 void Acceptor::void_in_sync_sets_of(const NodeId& candidate, ConfigEpoch epoch) {
   store_in_sync_set({.primary = candidate, .epoch = epoch});
 }
@@ -149,7 +151,7 @@ bus::Ledger Acceptor::ledger() const {
   for (const Node* n : *nodes_) {
     if (is_slot_owner(*n)) ledger.owners.push_back({n->config_epoch, n->id, slots_->claimed_by(*n)});
   }
-  // The receiver must see a slot pass to its new owner before the old owner takes a greater epoch.
+  // Sort by epoch, so that the receiver sees a slot pass to its new owner before the old owner's epoch grows.
   std::ranges::stable_sort(ledger.owners, {}, &bus::UpdateBody::config_epoch);
   return ledger;
 }

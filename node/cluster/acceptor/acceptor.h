@@ -1,9 +1,9 @@
 // Keeps the promises that this node makes as a voter. docs/internals/acceptor.md has the design.
 //
-// States:    it holds the last epoch in which it voted, its open votes, its slot claims, and each in-sync set. It makes
-//            a new promise only if no row of conflicts.h forbids it.
+// States:    a voter holds the last epoch in which it voted, its open votes, its slot claims, and each primary's
+//            in-sync set. It makes a new promise only if no row of conflicts.h forbids that promise.
 // Messages:  none of its own. Each request to the voters and each answer carries the sender's ledger.
-// Saved:     each promise is written in the step that makes it. nodes.conf has the epochs, and the state file the rest.
+// Saved:     each promise is on disk before the answer leaves. nodes.conf has the epochs, and the state file the rest.
 // Waits:     no promise times out. An open vote ends when its candidate tells the outcome, or when its primary has a
 //            later epoch. A claim ends when the voters have decided it.
 #pragma once
@@ -28,41 +28,42 @@ class Acceptor : Context {
   void store(OwnState& state) const;
 
   // --- proposals ---
-  // Returns nullopt if no conflict forbids the proposal.
+  // Returns why this voter must refuse the proposal, or nullopt if it may agree.
   std::optional<Objection> judge(const Proposal& proposal) const;
-  // The same, but it makes the promise if there is no objection. The node must be able to save.
+  // Like judge(), but also makes the promise if there is no objection. The node must be able to write its files.
   std::optional<Objection> agree(const Proposal& proposal);
   void refuse_for_good(const bus::Claim& claim);
 
   // --- this node as a proposer ---
-  // Begins and returns an epoch in which this node has not voted. It leaves `skipped` epochs to other nodes.
+  // Begins and returns an epoch in which this node has not voted. It leaves `skipped` epochs free for other candidates.
   CurrentEpoch begin_epoch(uint64_t skipped = 0) { return epochs_.advance(skipped); }
   void vote_for_self() { epochs_.vote_for(self_->id); }
-  // The winner of an epoch must not vote in it.
+  // Called when this node wins `epoch`. It must not vote for another node in that epoch afterwards.
   void note_win(CurrentEpoch epoch) { epochs_.abstain_up_to(epoch); }
-  // The source makes its claim valid by storing it.
+  // Saves the claim. A claim becomes valid when the source of the slot move stores it.
   void store_claim(const bus::Claim& claim);
   void store_in_sync_set(const InSyncSet& set);
-  // A vote for the candidate, or its promotion, ends the sets from its earlier time as a primary.
+  // Cancels the in-sync sets from the candidate's earlier time as a primary. Called on a vote for the candidate, and on
+  // its promotion.
   void void_in_sync_sets_of(const NodeId& candidate, ConfigEpoch epoch);
 
   // --- what other nodes tell ---
   void observe_epoch(CurrentEpoch epoch) { epochs_.observe(epoch); }
   void learn_in_sync_sets(const bus::Ledger& ledger);
-  // A new voter takes over the promises of the voters before it.
+  // Stores the ledger's open votes and claims as this node's own promises. A new voter needs those of earlier voters.
   void inherit_promises(const bus::Ledger& ledger);
   void remember_vote(const bus::OpenVote& vote);
 
   // --- the end of a promise ---
-  // The candidate has told the outcome of its elections up to that epoch.
+  // Called when the candidate has reported the outcome of its elections up to `epoch`.
   void close_votes(const NodeId& candidate, CurrentEpoch epoch);
-  // The claim is decided, or can never be.
+  // Called when the claim is decided, or can never be decided.
   void drop_claim(const bus::Claim& claim);
   // Drops the votes that can depose nobody any more, and the in-sync sets of forgotten nodes.
   void drop_outdated();
-  // The last vote is not sent again, since it was counted under another voter list.
+  // Called when the voter list changes. Keeps this node from repeating its last vote, which belongs to the old list.
   void forget_candidate() { epochs_.forget_candidate(); }
-  // CLUSTER RESET. Only a hard reset, which takes a new node ID, forgets the epochs.
+  // Drops the promises for CLUSTER RESET. Only a hard reset, which takes a new node ID, also forgets the epochs.
   void reset(bool is_hard);
 
   void audit() const;
@@ -80,24 +81,24 @@ class Acceptor : Context {
   // Returns the owners, claims, votes and in-sync sets that this node knows.
   bus::Ledger ledger() const;
   bool holds(const bus::Claim& claim) const;
-  // Returns the first open claim that names the node, or null.
+  // Returns the first stored claim whose source or target is `node`, or null.
   const bus::Claim* claim_about(const NodeId& node) const;
 
   // --- what the promises mean now (obstacles.cc) ---
-  // A win by this vote would depose the primary. The vote may be about its predecessor.
+  // True if `primary` would be deposed should the vote's candidate win. The vote may name a predecessor of `primary`.
   bool is_against(const bus::OpenVote& vote, const Node& primary) const;
-  // By one of these votes, a replica of the primary may have been elected.
+  // True if one of `votes` may have elected another node in place of `primary`.
   bool may_be_deposed(const NodeId& primary, const std::vector<bus::OpenVote>& votes) const;
-  // Returns a candidate that may have replaced one of the claim's two nodes.
+  // Returns a candidate that may have replaced the claim's source or target, or nullopt.
   std::optional<NodeId> possible_winner(const bus::Claim& claim) const;
   bool may_be_elected(const Node& candidate, const bus::Standing& standing) const;
-  // As far as this node knows, the claim is neither decided nor overtaken.
+  // True if, as far as this node knows, the source is still a primary with all the claim's slots and an earlier epoch.
   bool is_open(const bus::Claim& claim) const;
-  // The slots or the target of an open claim have changed since its offer.
+  // True if the claim's target was replaced, or the source has lost some of the slots, since the claim was offered.
   bool has_newer_owner(const bus::Claim& claim) const {
     return find_newer_owner(Proposal::of_claim(claim)).has_value();
   }
-  // Only some of the claim's slots have left its source, so this node cannot tell whether it was decided.
+  // True if only some of the claim's slots have left its source. This node then cannot tell whether the claim won.
   bool is_partly_lost(const bus::Claim& claim) const;
 
  private:
@@ -119,9 +120,9 @@ class Acceptor : Context {
   InSyncSets sets_;
 };
 
-// Keeps the newest vote for each candidate. Returns false if the list is as it was.
+// Adds the vote, keeping only the newest one for each candidate. Returns false if `votes` is unchanged.
 bool add_vote(std::vector<bus::OpenVote>& votes, const bus::OpenVote& vote);
-// Returns false if the list had no vote for the candidate up to that epoch.
+// Erases the candidate's votes up to `epoch`. Returns false if there were none.
 bool erase_votes(std::vector<bus::OpenVote>& votes, const NodeId& candidate, CurrentEpoch epoch);
 
 }  // namespace guccho::cluster

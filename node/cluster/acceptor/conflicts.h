@@ -1,4 +1,4 @@
-// What keeps a voter from agreeing to what. docs/internals/acceptor.md has the argument.
+// Lists which obstacles make a voter refuse each kind of proposal. docs/internals/acceptor.md says why these suffice.
 //
 // tests/model has the same table, and shows a counterexample for the removal of each row.
 #pragma once
@@ -12,7 +12,7 @@ struct Conflict {
   Obstacle obstacle;
 };
 
-// A voter names the first obstacle that it meets, so the lasting ones of a decision come first.
+// A voter reports the first obstacle that applies, so each decision lists its permanent obstacles first.
 // clang-format off
 inline constexpr Conflict kConflicts[] = {
     {Decision::kVote,       Obstacle::kSpentEpoch},

@@ -1,4 +1,4 @@
-// The cluster's logical clock, and this node's last vote by it. Both only grow, and nodes.conf stores both.
+// Holds the cluster's current epoch and the last epoch in which this node voted. Both only grow, and are in nodes.conf.
 #pragma once
 
 #include <algorithm>
@@ -21,7 +21,7 @@ class EpochClock {
   }
 
   void observe(CurrentEpoch epoch) { current_ = std::max(current_, epoch); }
-  // Begins and returns an epoch in which this node has not voted. It leaves `skipped` epochs to other nodes.
+  // Begins and returns an epoch in which this node has not voted. It leaves `skipped` epochs free for other candidates.
   CurrentEpoch advance(uint64_t skipped = 0) {
     return current_ = CurrentEpoch(std::max(current_, last_vote_).value + 1 + skipped);
   }
@@ -37,7 +37,7 @@ class EpochClock {
     forget_candidate();
     return true;
   }
-  // The last vote is not sent again.
+  // Forgets who got the last vote, so that a repeated request does not get that vote again.
   void forget_candidate() { voted_for_ = NodeId(); }
 
  private:

@@ -1,4 +1,4 @@
-// When a promise of the acceptor, or its knowledge of the owners, stands in the way of a proposal.
+// Checks whether a proposal conflicts with this voter's promises, or with the slot owners that it knows.
 #include <fmt/core.h>
 
 #include "node/cluster/acceptor/acceptor.h"
@@ -18,7 +18,7 @@ bool is_named_in(const InSyncSet& set, const NodeId& node) {
 
 }  // namespace
 
-// The texts about votes are those of Redis.
+// Returns a text for the log if the obstacle applies to the proposal. The texts about votes match those of Redis.
 std::optional<std::string> Acceptor::find(Obstacle obstacle, const Proposal& proposal) const {
   switch (obstacle) {
     case Obstacle::kSpentEpoch:
@@ -68,12 +68,13 @@ std::optional<std::string> Acceptor::find_newer_owner(const Proposal& proposal) 
   return newer;
 }
 
-// An in-sync set that names the candidate takes nothing from it. This node's own candidacy counts as a vote.
+// Returns the candidate of an open vote that conflicts with the proposal. This node's own candidacy counts as such a
+// vote. A proposed in-sync set does not conflict with a vote for one of its members.
 std::optional<NodeId> Acceptor::find_open_vote(const Proposal& proposal, bool of_reelection) const {
   const auto threatens_set = [&](const bus::OpenVote& vote) {
     return is_against(vote, *proposal.proposer) && !is_named_in(*proposal.set, vote.candidate);
   };
-  // A vote about the predecessor of a winner may still depose that winner.
+  // Also count a vote that names the predecessor of `primary`, since its candidate may still depose `primary`.
   const auto threatens = [this](const bus::OpenVote& vote, const NodeId& primary) {
     const Node* node = nodes_->find(primary);
     return (vote.primary == primary || (node != nullptr && is_against(vote, *node))) && still_matters(vote);
@@ -102,7 +103,8 @@ std::optional<NodeId> Acceptor::possible_winner(const bus::Claim& claim) const {
   return find_open_vote(proposal, false).or_else([&] { return find_open_vote(proposal, true); });
 }
 
-// A source that does not hold its claim has given it up, or has never made it.
+// True if this voter will never accept the claim. That includes a claim with this node as its source that this node
+// does not hold: it has given the claim up, or never made it.
 bool Acceptor::has_refused(const bus::Claim& claim) const {
   return !holds(claim) && (claim.from == self_->id || claim.epoch <= refused_up_to_);
 }
@@ -113,17 +115,19 @@ bool Acceptor::may_be_elected(const Node& candidate, const bus::Standing& standi
          std::ranges::count(sets_.members_of(primary), InSyncSet::Entry{candidate.id, standing.boot}) != 0;
 }
 
-// A win by this vote would still take slots from their owner.
+// True if the vote's candidate, should it have won, would still take slots from their present owner.
 bool Acceptor::still_matters(const bus::OpenVote& vote) const {
   const Node* primary = nodes_->find(vote.primary);
   if (!nodes_->contains(vote.candidate) || primary == nullptr) return false;
   if (primary->is_primary()) return primary->config_epoch.value <= vote.epoch.value;
-  // It has a successor, which may have won in an earlier epoch.
+  // The vote's primary has become a replica. The vote may still depose its successor, unless the successor is known to
+  // have at least the vote's epoch.
   return sets_.binding(vote.candidate) != nullptr &&
          (primary->primary == nullptr || primary->primary->config_epoch.value < vote.epoch.value);
 }
 
-// A re-election would also depose the silent winner that it is meant against.
+// True if the vote may depose `primary`. A vote in a re-election also threatens any other primary of that shard, such
+// as a candidate that won and then fell silent.
 bool Acceptor::may_depose(const bus::OpenVote& vote, const NodeId& primary) const {
   const Node* node = vote.candidate == vote.primary ? nodes_->find(primary) : nullptr;
   return (vote.primary == primary || (node != nullptr && is_against(vote, *node))) && still_matters(vote);
@@ -139,7 +143,8 @@ bool Acceptor::is_against(const bus::OpenVote& vote, const Node& primary) const 
   if (named == &primary || named->primary == &primary) return true;
   if (named->owns_slots()) return false;
   if (!named->shard_id.is_null()) return named->shard_id == primary.shard_id;
-  // After a restart the shard of a dead node is unknown. But a known winner has left this primary its slots.
+  // The shard of `named` is unknown, as for a dead node after our restart. Assume that it is the shard of `primary`,
+  // unless the candidate is known to have won and `primary` still owns slots.
   const Node* winner = nodes_->find(vote.candidate);
   return !(primary.owns_slots() && winner != nullptr && winner->owns_slots() &&
            winner->config_epoch.value >= vote.epoch.value);
@@ -151,7 +156,8 @@ bool Acceptor::is_open(const bus::Claim& claim) const {
   return from->is_primary() && from->config_epoch < claim.epoch && slots_->owns_all(*from, SlotSet::of(claim.moved));
 }
 
-// All slots of a claim pass at once. So the others may have passed too, and have left the target's shard since.
+// A claim moves all its slots together. So if some have left the source, the claim may have won. We may have missed
+// that for the other slots, because they have since left the target's shard.
 bool Acceptor::is_partly_lost(const bus::Claim& claim) const {
   const Node* from = nodes_->find(claim.from);
   if (from == nullptr || !nodes_->contains(claim.to) || from->config_epoch >= claim.epoch) return false;
@@ -159,7 +165,7 @@ bool Acceptor::is_partly_lost(const bus::Claim& claim) const {
   return owned && owned->intersects(SlotSet::of(claim.moved)) && !is_open(claim);
 }
 
-// Whether another node has taken the place of `to`.
+// True if another node has replaced `to`, the claim's target.
 bool Acceptor::is_replaced(const Node& to, const bus::Claim& claim) const {
   bool replaced = !to.is_primary() || to.config_epoch >= claim.epoch;
   SlotSet lost = SlotSet::of(claim.kept);
@@ -169,7 +175,7 @@ bool Acceptor::is_replaced(const Node& to, const bus::Claim& claim) const {
     replaced |= owner != nullptr && owner->config_epoch > claim.kept_epoch && !slots_->is_unclaimed(s);
   });
   if (replaced || !claim.kept.empty() || to.shard_id.is_null()) return replaced;
-  // The successor of a primary without slots takes none from it.
+  // The target had no slots, so slot owners cannot reveal a successor. Look for a newer primary in its shard instead.
   return std::ranges::any_of(*nodes_, [&](const Node* n) {
     return n != &to && n->is_primary() && n->shard_id == to.shard_id && n->config_epoch > claim.kept_epoch;
   });

@@ -1,4 +1,4 @@
-// What a node asks the voters to agree to, and why a voter does not.
+// The types for a proposal to the voters, and for a voter's reasons to refuse it.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@
 
 namespace guccho::cluster {
 
-// What a majority of the voters decides.
+// The kinds of proposal that a majority of the voters decides.
 enum class Decision : uint8_t {
   kVote,        // a replica takes its primary's slots
   kReelection,  // a primary ends the election of a failed candidate
@@ -18,18 +18,18 @@ enum class Decision : uint8_t {
   kInSyncSet,   // these replicas of a primary are in sync
 };
 
-// What a voter has promised or learnt.
+// The reasons for which a voter refuses a proposal.
 enum class Obstacle : uint8_t {
-  kSpentEpoch,      // it has voted in this epoch, or has seen a later one
-  kNewerOwner,      // it knows that the slots have changed their owner since
-  kOpenVote,        // it has voted for a replica of the primary, and has not heard the outcome
-  kOpenReelection,  // the same for a re-election in that shard
-  kOpenClaim,       // it holds a claim about the primary
-  kRefusedClaim,    // it has refused the claim for good
-  kLeftOut,         // the newest in-sync set that it has leaves the candidate out
+  kSpentEpoch,      // the voter has voted in this epoch, or has seen a later one
+  kNewerOwner,      // the slots have a newer owner than the proposer knows
+  kOpenVote,        // the voter has voted for a replica of the primary, and has not heard the outcome
+  kOpenReelection,  // the voter has voted in a re-election in that shard, and has not heard the outcome
+  kOpenClaim,       // the voter holds a slot claim about the candidate's primary
+  kRefusedClaim,    // the voter has refused the claim permanently
+  kLeftOut,         // the candidate is not in the newest in-sync set that the voter has
 };
 
-// It points into the request, and lives for one call of the acceptor.
+// A proposal points into the request message, so it is valid only during one call of the acceptor.
 struct Proposal {
   Decision decision = Decision::kVote;
   const Node* proposer = nullptr;  // null for a claim, which any holder may propose
@@ -64,7 +64,7 @@ struct Objection {
   Obstacle obstacle = Obstacle::kSpentEpoch;
   std::string text;  // for the log
 
-  // Whether the voter will never agree to this claim.
+  // True if the voter will never agree to the claim that it has refused.
   bool is_final() const { return obstacle == Obstacle::kRefusedClaim || obstacle == Obstacle::kNewerOwner; }
 };
 

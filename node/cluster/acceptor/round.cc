@@ -1,4 +1,4 @@
-// How a round takes answers in and counts them.
+// Records and counts the voters' answers to one proposal.
 #include "node/cluster/acceptor/round.h"
 
 #include "node/cluster/voters/voters.h"

@@ -1,8 +1,8 @@
 // The voters' answers to one proposal. Elections, re-elections, claims, epochs and in-sync sets all count theirs here.
 //
-// Two decisions exclude each other because their majorities share a voter. But the voters change: by a failover in
-// another shard, and by a primary's first or last slots. So each answer carries a ledger, which has the owners, claims
-// and votes that its sender knows, and a round counts over the voters of the moment.
+// Two conflicting proposals cannot both win, because their majorities share a voter. But the set of voters changes when
+// another shard fails over, or a primary gains its first slot or loses its last. So each answer carries a ledger with
+// the owners, claims and votes that its sender knows, and a round always counts against the present voters.
 #pragma once
 
 #include <span>
@@ -18,34 +18,36 @@ class Round {
  public:
   explicit Round(const Context& context, bus::Claim subject = {}, Instant ask_at = {});
 
-  // An answer repeats the subject, where the proposal is a claim, an epoch or a re-election.
+  // Returns what was proposed, for a claim, an epoch or a re-election. Each answer repeats this value.
   const bus::Claim& subject() const { return subject_; }
-  // The open claims and votes of all answers.
+  // Returns the open claims and votes that the answers have reported.
   const bus::Ledger& told() const { return told_; }
   Instant ask_at() const { return ask_at_; }
   void ask_again_at(Instant time) { ask_at_ = time; }
 
-  // Takes the ledger in, and counts the answer if its sender has this node's voter list.
+  // Records the answer's claims and votes. Counts the answer only if its sender uses the same voters as this node and
+  // has not lost its promises.
   void note_answer(const Node& sender, const bus::Message& message);
-  // These two count an answer that the caller has checked.
+  // Count an answer without checking its sender's voter list. The caller must do the checks.
   void add_acceptance(const NodeId& voter);
   void add_refusal(const NodeId& voter);
   void forget_acceptance(const NodeId& voter) { std::erase(accepted_, voter); }
   void close_votes(const NodeId& candidate, CurrentEpoch epoch) { erase_votes(told_.votes, candidate, epoch); }
 
-  // Answers that came under another voter list are left out.
+  // Return the voters that have accepted or refused. Answers given under another voter list are left out.
   std::span<const NodeId> accepted() const { return is_current() ? accepted_ : std::span<const NodeId>(); }
   std::span<const NodeId> refused() const { return is_current() ? refused_ : std::span<const NodeId>(); }
   bool has_accepted(const NodeId& voter) const;
   bool has_refused(const NodeId& voter) const;
 
-  // A primary does not count while it may have a successor, which would answer in its place.
+  // Counts `voters`. A primary that an open vote may have deposed does not count as a slot owner, since its successor
+  // would be the voter instead.
   Tally count(std::span<const NodeId> voters, bool with_self) const;
   bool is_won(bool with_self) const { return count(accepted(), with_self).is_majority(); }
   bool is_lost(bool with_self) const { return count(refused(), with_self).prevents_majority(); }
-  // The round would be won if those primaries counted.
+  // True if the round is not won, but would be if the primaries that may have been deposed counted.
   bool depends_on_doubtful_voters() const;
-  // The voters that answer are a majority, but those that have not refused are none.
+  // True if the reachable voters are a majority, but too many of them have refused for the rest to be one.
   bool is_split() const;
 
  private:
@@ -55,7 +57,7 @@ class Round {
   const Context* context_;
   bus::Claim subject_;
   Instant ask_at_;
-  uint64_t electorate_tag_ = 0;  // of the voter list under which the answers came
+  uint64_t electorate_tag_ = 0;  // identifies the voter list under which the answers came
   std::vector<NodeId> accepted_;
   std::vector<NodeId> refused_;
   bus::Ledger told_;

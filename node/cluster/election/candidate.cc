@@ -1,4 +1,4 @@
-// How a candidate asks for votes and counts them.
+// The candidate's side of an election: it asks for votes and counts them.
 #include <fmt/core.h>
 
 #include "node/cluster/copy/local_copy.h"
@@ -17,7 +17,8 @@ namespace guccho::cluster {
 namespace {
 
 constexpr Millis kAskForVotesAgain{200};
-// A candidate that has not won after the first time withdraws for the second, so that a slot claim can be decided.
+// If a slot claim competes with the election, the candidate keeps trying for kCandidateInsists. It then withdraws for
+// kCandidateGivesWay, so that the claim can be decided.
 constexpr Millis kCandidateInsists{200};
 constexpr Millis kCandidateGivesWay{500};
 
@@ -43,7 +44,8 @@ void Election::on_new_voter_list() {
   if (std::holds_alternative<Collecting>(state_)) cancel();
 }
 
-// The voters may be divided between this candidate and the claim. Only the candidate can give its votes back.
+// Withdraws from the election in favour of a slot claim. The voters may be split between this candidate and the claim,
+// and only the candidate can release the votes that it got.
 void Election::give_way_to_claim() {
   if (!awaits_votes() || now() - turn()->start() < kCandidateInsists) return;
   step_->notice("This replica leaves the election, so that a move of its primary's slots can be decided.");
@@ -62,11 +64,12 @@ void Election::send_request(const Collecting& attempt, const Node& to) {
   if (!to.is_peer() || !links_->is_open(to)) return;
   const bool is_forced = manual_failover_->forces_election();
   bus::Message m{links_->make_header(bus::MessageType::kFailoverAuthRequest, &to), bus::EmptyBody()};
-  m.header.current_epoch = attempt.epoch;  // The cluster's epoch may have moved on.
+  m.header.current_epoch = attempt.epoch;  // The current epoch may have grown since the attempt began.
   if (is_forced) m.header.message_flags |= bus::kMessageForceAck;
   if (!is_forced && !in_sync_->is_in_sync())
     m.header.own->needed_silence_s = static_cast<uint32_t>(needed_silence().count());
-  if (m.header.own->needed_silence_s != 0 && !to.version.knows_healing()) return;  // It could not check the copy's age.
+  // Do not ask a node that cannot check the age of our copy, if the age needs checking.
+  if (m.header.own->needed_silence_s != 0 && !to.version.knows_healing()) return;
   if (attempt.standing != bus::Standing() && to.version.knows_claims()) {
     bus::ClaimBody body{.ledger = acceptor_->ledger(), .standing = attempt.standing};
     body.ledger.rosters.push_back(
@@ -77,7 +80,7 @@ void Election::send_request(const Collecting& attempt, const Node& to) {
 }
 
 void Election::ask_for_votes(Turn turn) {
-  // The shards ahead may have taken the next epochs without having told so yet.
+  // Skip one epoch for each failed shard that goes before ours. Its candidate may have taken that epoch already.
   state_ = Collecting{turn,
                       acceptor_->begin_epoch(turn.shards_ahead),
                       self_->primary->config_epoch,
@@ -104,7 +107,8 @@ void Election::ask_for_votes(Turn turn) {
   }
 }
 
-// A request may be lost, or may arrive before the FAIL. Redis voters are not asked again, since they log each refusal.
+// Repeats the request to voters that have not answered: it may have been lost, or have arrived before the FAIL message.
+// Redis voters are not asked again, since they log each refusal.
 void Election::ask_again(Collecting& attempt) {
   const Micros period = failures_->repeat_period(kAskForVotesAgain);
   if (now() >= attempt.asked_at + period) {
@@ -117,7 +121,7 @@ void Election::ask_again(Collecting& attempt) {
   step_->wake_at(attempt.asked_at + period);
 }
 
-// Returns true if the primary's slots, or this replica's place in the in-sync set, have changed since the request.
+// True if the primary's config epoch, or this replica's place in the in-sync set, has changed since it asked for votes.
 bool Election::is_overtaken() const {
   const auto* attempt = std::get_if<Collecting>(&state_);
   if (attempt == nullptr || self_->primary == nullptr) return false;
@@ -130,7 +134,7 @@ void Election::count_votes(const Collecting& attempt) {
   if (is_overtaken()) return;
   if (attempt.votes.depends_on_doubtful_voters()) report(Obstacle::kVoterInDoubt);
   if (!attempt.votes.is_won(false)) return;
-  // The reason for the election must still hold.
+  // Take over only if the election is forced, or the primary is still failed and has not returned with more data.
   const bool is_needed = self_->primary != nullptr && self_->primary->failed() && !copy_->primary_is_back_with_more();
   if (!is_needed && !manual_failover_->forces_election()) return;
   slots_->take_won_epoch(ConfigEpoch(attempt.epoch.value));
@@ -141,7 +145,7 @@ void Election::count_votes(const Collecting& attempt) {
 
 void Election::on_vote(const Node& voter, const bus::Message& m) {
   const auto* body = std::get_if<bus::ClaimBody>(&m.body);
-  // The ledger may show that the primary has lost slots or was replaced, which can end the attempt.
+  // Read the voter's ledger first. It may show that our primary has lost slots or was replaced, which ends the attempt.
   if (body != nullptr && std::holds_alternative<Collecting>(state_)) {
     slots_->learn_owners(body->ledger);
     acceptor_->inherit_promises(body->ledger);

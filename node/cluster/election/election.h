@@ -4,9 +4,9 @@
 //            attempt that fails returns to Idle. eligibility.cc says when a replica may stand at all.
 // Messages:  FAILOVER_AUTH_REQUEST and FAILOVER_AUTH_ACK, as in Redis. Between Guccho nodes they carry a ledger, and
 //            EpochTaken is a refusal.
-// Saved:     the epoch is on disk before a request leaves, and the acceptor saves a vote before it leaves.
-// Waits:     Waiting ends when the better siblings and the failed shards ahead have had their turns. Collecting ends
-//            when refusals leave no majority, or at the deadline.
+// Saved:     a candidate saves the epoch before it sends a request, and a voter saves its vote before it answers.
+// Waits:     Waiting ends when better replicas of this shard, and failed shards that go first, have had their turns.
+//            Collecting ends when refusals leave no majority, or at the deadline.
 #pragma once
 
 #include <algorithm>
@@ -28,20 +28,20 @@ class Election : Context {
   using Context::Context;
 
   // --- whether this replica may stand (eligibility.cc) ---
-  // Its primary must be known for these three.
+  // Call may_stand(), has_fresh_copy() and own_rank() only if this replica's primary is known.
   bool may_stand() const;
   bool has_fresh_copy() const { return !obstacle_of_copy(); }
-  // Returns the number of electable siblings that go first.
+  // Returns how many electable replicas of the same primary may ask for votes before this one.
   uint32_t own_rank() const;
-  // Returns the name of the last obstacle that the log has told of.
+  // Returns the name of the obstacle that was logged last, such as "NoData".
   std::string_view last_obstacle() const;
 
   // --- the candidate (candidate.cc) ---
-  // Returns true if this replica has asked for votes, and may still win by them.
+  // True if this replica has asked for votes, and the deadline for them has not passed.
   bool awaits_votes() const;
-  // The replica must be Collecting.
+  // Returns the epoch of the running attempt. The state must be Collecting.
   CurrentEpoch epoch() const { return std::get<Collecting>(state_).epoch; }
-  // Returns for how long the votes of an attempt count.
+  // Returns how long an attempt waits for votes.
   Millis deadline() const;
   void review();
   void on_vote(const Node& voter, const bus::Message& m);
@@ -55,7 +55,8 @@ class Election : Context {
   void on_vote_request(const Node& candidate, const bus::Message& m);
 
  private:
-  // eligibility.cc has the text of each one.
+  // The reasons why a replica is not elected. describe() has the text of each. All but kVoterInDoubt keep the replica
+  // from standing. kVoterInDoubt is only reported, when a candidate's majority depends on voters that may be deposed.
   enum class Obstacle : uint8_t {
     kNotNeeded,
     kVotesForgotten,
@@ -88,7 +89,7 @@ class Election : Context {
   struct Collecting {
     Turn turn;
     CurrentEpoch epoch;
-    // The attempt is void if one of these two changes.
+    // The attempt is cancelled if `primary_epoch` or `standing` no longer matches the present value.
     ConfigEpoch primary_epoch;
     bus::Standing standing;
     InSyncSet::Entry predecessor;
@@ -97,7 +98,7 @@ class Election : Context {
   };
   struct Peer {
     std::optional<Instant> stood_at;
-    // These two tell of this voter's last vote for a replica of the peer.
+    // When this voter last voted for a replica of the peer, and for which replica.
     std::optional<Instant> voted_at;
     NodeId voted_for;
   };
@@ -142,7 +143,7 @@ class Election : Context {
   void send_vote(const Node& candidate);
 
   std::variant<Idle, Waiting, Collecting> state_;
-  // These two count the attempts since the last cancel().
+  // The numbers of failed attempts, and of timeouts among them, since the last cancel().
   uint32_t failed_attempts_ = 0;
   uint32_t timeouts_ = 0;
   Instant withdrawn_until_{};

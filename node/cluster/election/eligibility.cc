@@ -18,7 +18,7 @@ constexpr Millis kReplicationPing{10'000};
 
 }  // namespace
 
-// INFO and the operator show the word before the colon.
+// Returns the obstacle's text for the log. INFO and the operator show only the name before the colon.
 std::string_view Election::describe(Obstacle obstacle) {
   constexpr std::string_view kTexts[] = {
       "NotElected: the primary has not failed",
@@ -83,8 +83,9 @@ std::optional<Election::Obstacle> Election::obstacle() const {
   return std::nullopt;
 }
 
-// A replica that has restarted from files cannot know what the primary acknowledged in the meantime. It stands only if
-// cluster-replica-validity-factor is 0, or if the primary returns and asks for its copy.
+// Returns an obstacle if this replica's copy is missing, too old, or of unknown age. The age is unknown after a restart
+// from files. Such a replica stands only if cluster-replica-validity-factor is 0, or if the primary returns and asks
+// for its copy.
 std::optional<Election::Obstacle> Election::obstacle_of_copy() const {
   if (copy_->holds_nothing_of(*self_->primary)) return Obstacle::kNoData;
   if (config_.replica_validity_factor == 0) return std::nullopt;
@@ -97,7 +98,7 @@ bool Election::is_former_primary() const {
   return !copy_->replication().link_up && copy_->held().source == self_->id && availability_->served_until();
 }
 
-// Returns nullopt if this process has never had the shard's newest data.
+// Returns when this node last had the shard's newest data, or nullopt if this process has never had it.
 std::optional<Instant> Election::last_in_sync() const {
   const ReplicationStatus& status = copy_->replication();
   if (status.link_up) return status.last_interaction;
@@ -106,12 +107,12 @@ std::optional<Instant> Election::last_in_sync() const {
   return status.down_since ? status.down_since : copy_->linked_until();
 }
 
-// A copy ages only while its primary serves. Returns for how long the primary must have been out of service for this
-// copy to be fresh enough. The request carries that time, and each voter checks it against what it has heard.
+// Returns how long the primary must have been out of service for this copy to be fresh enough, since a copy ages only
+// while its primary serves. The vote request carries this time, and each voter checks it against what it has heard.
 std::chrono::seconds Election::needed_silence() const {
   const std::optional<Instant> since = last_in_sync();
   if (config_.replica_validity_factor == 0 || !since) return {};
-  // A replica that has never synced with this primary lacks all of its writes, so its copy ages sooner.
+  // The age limit is lower if this replica has never synced with this primary, since it lacks all of its writes.
   const bool has_synced = copy_->replication().link_up || copy_->held().source == self_->primary->id;
   const Millis allowed_age = has_synced
                                  ? kReplicationPing + config_.node_timeout * (config_.replica_validity_factor + 1)
@@ -129,7 +130,8 @@ std::vector<const Node*> Election::electable_siblings() const {
   return siblings;
 }
 
-// The better copy goes first, and then the smaller ID. A Redis sibling does not know the second rule.
+// True if `sibling` should ask for votes before this replica. The better copy goes first. With equal copies the smaller
+// ID goes first, but only if the sibling is reachable and runs Guccho, since Redis has no such rule.
 bool Election::goes_first(const Node& sibling) const {
   if (const std::partial_ordering order = copy_->rank_copies(sibling, *self_); order != 0) return order > 0;
   return sibling.is_guccho() && sibling.id < self_->id && !sibling.has(kUnreachable);

@@ -1,4 +1,4 @@
-// When a replica asks for votes, and when it tries again. No safety rule depends on these times.
+// Decides when a replica asks for votes, and when it tries again. No safety rule depends on these times.
 //
 // A voter has one vote in an epoch, for all shards together. So failed shards take turns, and within a shard the
 // replica with the best copy goes first.
@@ -21,17 +21,20 @@ constexpr uint32_t kMaxDeadlineDoublings = 3;
 // Redis waits 500 ms and a random 500 ms so that FAIL can spread, and a second for each better sibling.
 constexpr Millis kRedisDelay{500};
 constexpr Millis kRedisSiblingTurn{1000};
-// Between Guccho nodes, FAIL travels ahead of the request. The best replica only waits for its siblings' offsets.
+// Between Guccho nodes, the FAIL message arrives before the vote request. So the best replica waits only long enough to
+// learn its siblings' offsets.
 constexpr Millis kMinFirstDelay{5};
 constexpr Millis kMaxFirstDelay{50};
 constexpr Millis kFirstJitter{5};
-// A sibling's turn must cover the write of its epoch, which can take 100 ms on a busy disk.
+// A replica waits one turn for each better sibling. A turn must let that sibling save its epoch, which can take 100 ms
+// on a busy disk.
 constexpr Millis kMinSiblingTurn{200};
 constexpr Millis kMaxSiblingTurn{1000};
 constexpr int kRoundTripsPerTurn = 20;
 constexpr Millis kShardTurn{100};
 constexpr uint32_t kOverlappingElections = 8;
-// On a voter list, two candidates may each have voted for themselves. An early retry is harmless there.
+// The base delay of a retry under a voter list that has voters of an older release. It is short because two candidates
+// may each have voted for themselves, and an early retry is harmless under a list.
 constexpr Millis kListRetry{500};
 constexpr Millis kRetryJitter{20};
 constexpr uint32_t kMaxJitterDoublings = 7;
@@ -44,12 +47,13 @@ bool awaits_election(const Node& primary) {
 
 }  // namespace
 
-// An election waits for four writes in turn: the candidate's, two of each voter, and the winner's.
+// Returns the time that slow disks add to an election. It needs four writes in sequence: one by the candidate, two by
+// each voter, and one by the winner.
 Millis Election::disk_time() const {
   return 4 * files_->disk_delay();
 }
 
-// The deadline doubles with each timeout, so an election also ends if only the voters' disks are slow.
+// The deadline doubles with each timeout, so that an election can succeed even if only the voters' disks are slow.
 Millis Election::deadline() const {
   return std::max({config_.node_timeout * 2, kMinDeadline, 2 * disk_time()}) *
          (1 << std::min(timeouts_, kMaxDeadlineDoublings));
@@ -66,8 +70,8 @@ Millis Election::time_for_shards(uint32_t shards) const {
   return (kShardTurn + disk_time()) * shards;
 }
 
-// Shards go in the order of their primaries' IDs. On the flat bus, a shard's turn ends as soon as it has asked for
-// votes. The voters then still get the requests in the order of their epochs.
+// Returns how many failed shards this one must wait for. Shards go in the order of their primaries' IDs. On the flat
+// bus, a shard that has just asked for votes no longer counts: the voters will get its request before ours anyway.
 uint32_t Election::count_shards_ahead() const {
   const auto has_just_asked = [&](const Node* r) { return peers_[*r].stood_at > now() - kShardTurn; };
   uint32_t ahead = 0;
@@ -95,7 +99,8 @@ std::vector<const Node*> Election::next_candidates() const {
 
 Millis Election::draw_delay(uint32_t rank) {
   const std::vector<const Node*> siblings = electable_siblings();
-  // A Redis voter is asked only once, so the FAIL must reach it before the request does.
+  // Use the longer delays of Redis if a voter or a sibling may run Redis. A Redis voter is asked only once, so the FAIL
+  // message must reach it before the request does.
   const bool meets_redis =
       std::ranges::any_of(siblings, [](const Node* r) { return !r->is_guccho() && !r->failed(); }) ||
       std::ranges::any_of(*nodes_,
@@ -107,7 +112,8 @@ Millis Election::draw_delay(uint32_t rank) {
   return first + step_->jitter(kFirstJitter) + time_for_sibling() * rank;
 }
 
-// A voter keeps to one sibling for two node timeouts. Two siblings that both retried could keep the voters divided.
+// Returns the extra delay after a failed attempt: a long pause if a better sibling stands too, and otherwise jitter. A
+// voter refuses other siblings for two node timeouts after a vote, so two that both retried could keep the vote split.
 Millis Election::draw_retry_delay() {
   if (failed_attempts_ == 0) return Millis(0);
   const Millis pause = 2 * deadline();
@@ -118,7 +124,8 @@ Millis Election::draw_retry_delay() {
   return step_->jitter(kRetryJitter * (1 << std::min(failed_attempts_ - 1, kMaxJitterDoublings)) + disk_time());
 }
 
-// Another shard's election or a move has taken this epoch or a later one. A Redis voter would refuse an early retry.
+// True if the attempt should be retried early, because another election or a slot move has taken its epoch or a later
+// one. Always false if a voter runs Redis, which would refuse an early retry.
 bool Election::is_outrun(const Collecting& attempt) const {
   const auto has_taken_it = [&](const Node* n) {
     return is_slot_owner(*n) && n->config_epoch.value >= attempt.epoch.value;
@@ -131,7 +138,8 @@ bool Election::is_outrun(const Collecting& attempt) const {
 void Election::end_failed_attempt(const Turn& turn) {
   const auto* attempt = std::get_if<Collecting>(&state_);
   const Micros age = now() - turn.start();
-  // Older voters refuse in silence, so beside them only the time shows that an attempt has failed.
+  // Voters of Redis and older releases send no refusals. With such a voter, retry after a fixed time, or once another
+  // node has taken the attempt's epoch.
   if (std::ranges::any_of(*nodes_, [&](const Node* n) {
         return n->version.lacks_healing() && voters_->is_voter(*n) && !n->failed();
       })) {
@@ -177,7 +185,7 @@ void Election::update_turn(Turn& turn) {
   }
 }
 
-// Ends an attempt that has failed. Afterwards the replica is Waiting or Collecting.
+// Ends a failed attempt, and begins a new one if none is running. Afterwards the state is Waiting or Collecting.
 void Election::schedule() {
   const bool is_forced = manual_failover_->forces_election();
   if (turn() != nullptr) end_failed_attempt(*turn());

@@ -1,4 +1,4 @@
-// When a voter gives its vote. The acceptor then checks the request against this voter's earlier promises.
+// The voter's side of an election. It checks a request, and then lets the acceptor check it against earlier promises.
 #include <fmt/core.h>
 
 #include "node/cluster/copy/local_copy.h"
@@ -10,7 +10,8 @@
 
 namespace guccho::cluster {
 
-// Two majorities meet only if they count the same voters. A Redis candidate always counts the slot owners.
+// True if this node is a voter under the rule by which the candidate counts. Majorities overlap only if they are drawn
+// from the same voters. A Redis candidate always counts the slot owners.
 bool Election::shares_voters_with(const bus::Header& request) const {
   if (voters_->is_unsure()) return false;
   if (!voters_->votes_by_list()) return is_slot_owner(*self_);
@@ -30,8 +31,8 @@ Status Election::check_request(const Node& candidate, const bus::Header& request
       failures_->has_served_within(primary, candidate, std::chrono::seconds(request.own->needed_silence_s))) {
     return fail("its master has served without it for longer than cluster-replica-validity-factor allows");
   }
-  // A voter waits for the result of its last vote in a shard. The same Guccho candidate may ask again, since it has
-  // lost.
+  // After a vote in a shard, refuse that shard's candidates for two node timeouts, to await the result. The Guccho
+  // candidate that got the vote is exempt: it asks again only after it has lost.
   const Peer& shard = peers_[primary];
   const Micros left = shard.voted_at ? *shard.voted_at + 2 * config_.node_timeout - now() : Micros(0);
   if (left > Micros(0) && (shard.voted_for != candidate.id || !candidate.is_guccho())) {
@@ -47,7 +48,8 @@ void Election::log_refusal(const Node& candidate, const bus::Header& request, st
              fmt::format("Failover auth denied to {}: {}", candidate.id.view(), why));
 }
 
-// The candidate hears of a refusal if it should try another epoch, or if this voter's ledger has news for it.
+// Logs the refusal. Answers the candidate only if it should try another epoch, or if this voter's ledger shows a newer
+// epoch of its primary or an in-sync set without the candidate.
 void Election::refuse_vote(const Node& candidate, const bus::Header& request, const bus::Standing& standing,
                            std::string_view why) {
   log_refusal(candidate, request, why);
@@ -81,7 +83,7 @@ void Election::on_vote_request(const Node& candidate, const bus::Message& m) {
       log_refusal(candidate, request, "it counts by other voters, or ours are not certain");
     return;
   }
-  // The first answer may have been lost.
+  // Repeat a vote that this candidate already got in this epoch, since the first answer may have been lost.
   if (acceptor_->has_voted_for(candidate.id, request.current_epoch) && files_->can_save()) return send_vote(candidate);
   if (const Status allowed = check_request(candidate, request); !allowed)
     return refuse_vote(candidate, request, standing, allowed.error().text);

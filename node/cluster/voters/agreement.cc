@@ -15,7 +15,8 @@ namespace {
 using BallotStep = bus::ElectorateBody::Step;
 
 constexpr Millis kProposalTimeout{1000};
-// On slow disks no proposal ends in time, and each one keeps the voters from their other work.
+// A proposer pauses this long after its first, second and later timeouts. On slow disks every proposal times out, and
+// each new one would keep the voters from their other work.
 constexpr Millis kPausesAfterTimeouts[] = {Millis(0), Millis(5000), Millis(30'000)};
 
 }  // namespace
@@ -40,7 +41,8 @@ void Voters::tick() {
   }
   end_overdue_proposal();
   if (proposer_.phase != Proposer::Phase::kIdle || now() < proposer_.not_before) return;
-  // A proposer may fail after ACCEPT. This voter would then never be steady again, so it finishes that proposal.
+  // Finish a proposal that this voter accepted long ago, since its proposer may have failed after ACCEPT. Otherwise
+  // this voter would never count as steady again.
   const bool is_abandoned = saved_.accepted.version != 0 && (list().chosen || saved_.accepted.chosen) &&
                             now() - accepted_at_ > 3 * kProposalTimeout;
   if (is_abandoned && is_voter(*self_)) {
@@ -75,7 +77,8 @@ void Voters::ask(Proposer::Phase phase) {
   on_answer(self_->id, answer(question));
 }
 
-// Only the majorities of two consecutive versions meet, so each change hands the voters' promises on.
+// Sends this node's ledger, and then the ballot. Majorities overlap only between consecutive versions of the list, so
+// each change must pass the voters' promises on.
 void Voters::send_ballot(const Node& to, bus::ElectorateBody body) {
   if (!can_read(to, body.value)) return;
   links_->send_claim(to, bus::ClaimBody::Step::kPromises);
@@ -93,7 +96,8 @@ bus::ElectorateBody Voters::answer(const bus::ElectorateBody& question) {
     if (question.founder == list().founder && question.version <= list().version) reply.value = list();
     return reply;
   }
-  // A value that some voter has accepted may be decided. So it must stay acceptable when the slot owners change.
+  // Accept only a safe change of the list. If some voter has accepted the value before, do not compare it with the
+  // present slot owners: it may be decided already, so it must stay acceptable when they change.
   const bool is_accept = question.step == BallotStep::kAccept;
   if (is_accept &&
       !is_one_change(list(), question.value, question.accepted_round != 0 ? question.value.voters : slot_owners()))
@@ -111,7 +115,7 @@ bus::ElectorateBody Voters::answer(const bus::ElectorateBody& question) {
   saved_.accepted = question.value;
   accepted_at_ = now();
   step_->changed(Urgency::kTick);
-  // A slot owner may be serving because this voter was steady, so it must hear of the change at once.
+  // Tell the slot owners now that this voter is no longer steady. One of them may be serving only because it was.
   for (const Node* n : *nodes_) {
     if (n != self_ && is_slot_owner(*n) && n->is_guccho() && is_voter(*n)) gossip_->send_ping(*n);
   }
@@ -119,7 +123,8 @@ bus::ElectorateBody Voters::answer(const bus::ElectorateBody& question) {
   return reply;
 }
 
-// A joint list hands the promises of each group to the other, so a primary that may have been replaced does not count.
+// True if a majority has answered. Under a joint list, a primary that may have been replaced does not count as a slot
+// owner, because the answers must carry each group's promises to the other group.
 bool Voters::has_enough_answers() const {
   if (!list().joint) return proposer_.answers.size() >= quorum();
   Tally answered = tally();
@@ -137,7 +142,7 @@ void Voters::on_refusal(const bus::ElectorateBody& reply) {
 }
 
 void Voters::on_answer(const NodeId& voter, const bus::ElectorateBody& reply) {
-  // A late answer does not count, since its voter may have lost its promise by now (lost_promises.cc).
+  // Ignore a late answer: the voter may have restarted and lost its promise since (lost_promises.cc).
   if (proposer_.phase == Proposer::Phase::kIdle || now() - proposer_.started > kProposalTimeout) return;
   if (reply.version != list().version + 1 || reply.founder != list().founder) return;
   if (reply.ballot_round != proposer_.round || reply.ballot_node != self_->id) return;
@@ -146,7 +151,7 @@ void Voters::on_answer(const NodeId& voter, const bus::ElectorateBody& reply) {
   if (reply.step != (is_preparing ? BallotStep::kPromise : BallotStep::kAccepted)) return;
   if (std::ranges::count(proposer_.answers, voter) != 0) return;
   proposer_.answers.push_back(voter);
-  // The value of the greatest ballot may be decided already, so it replaces this node's own.
+  // Propose the value that was accepted in the greatest ballot instead of our own, since it may be decided already.
   const Ballot accepted_in{reply.accepted_round, reply.accepted_node};
   if (is_preparing && reply.value.version != 0 && accepted_in > proposer_.accepted_in) {
     proposer_.accepted_in = accepted_in;

@@ -28,7 +28,8 @@ bool ListPlanner::holds_our_list(const Node& node) const {
          (node.generation_heard && links_->is_reachable(node) && !node.own.unsure && voters_->names_our_list(node.own));
 }
 
-// The slot owners of the other cluster have a list of their own, or are so many that they adopt no list.
+// True if this cluster was joined with another one: a slot owner holds a list of another founder, or so many slot
+// owners hold no list that they will never adopt ours.
 bool ListPlanner::has_joined_another_cluster() const {
   size_t without_list = 0;
   for (const Node* n : *nodes_) {
@@ -44,7 +45,8 @@ bool ListPlanner::needs_classic_voters() const {
   return std::ranges::any_of(*nodes_, needs) || has_joined_another_cluster();
 }
 
-// A shard without slots gets no seat, since its nodes are about to be removed, perhaps all at once.
+// Returns the voters that the list should have. Nodes of a shard without slots are not chosen, since they are about to
+// be removed, perhaps all together.
 VoterChoice ListPlanner::choose() const {
   std::vector<Nominee> nominees;
   for (const Node* n : *nodes_) {
@@ -60,7 +62,8 @@ bool ListPlanner::has_settled(const VoterChoice& choice) {
   return !target_.empty() && now() - target_since_ >= kTargetSettles;
 }
 
-// A voter whose place is unknown here may be the one that keeps the balance.
+// True if a change towards `choice` might spread the voters worse than now. That is possible when the zone and machine
+// of a present voter are unknown, and `choice` does not survive the loss of a zone (or, with one zone, of a machine).
 bool ListPlanner::may_worsen_balance(const VoterChoice& choice) const {
   std::set<std::string_view> zones;
   bool knows_all_places = true;
@@ -86,14 +89,15 @@ bus::VoterList ListPlanner::joint_list(std::vector<NodeId> voters) const {
   return next;
 }
 
-// Adds the node to the list, or removes it.
+// Returns the next version of the list, with the node added if it is missing and removed otherwise.
 bus::VoterList ListPlanner::with_seat_changed(const NodeId& id) const {
   bus::VoterList next = next_version(true);
   if (std::erase(next.voters, id) == 0) add_voter(next, id);
   return next;
 }
 
-// Additions and removals take turns. A voter is added where the fewest are, and removed where the most are.
+// Returns a list that is one voter closer to `target`. Additions and removals alternate. A voter is added in the zone
+// and on the machine with the fewest voters. An unreachable voter is removed first, then one from where the most are.
 ListPlanner::Plan ListPlanner::step_towards(const std::vector<NodeId>& target) const {
   const bool adds = list().voters.size() <= target.size();
   std::vector<const Node*> due;
@@ -117,7 +121,7 @@ ListPlanner::Plan ListPlanner::step_towards(const std::vector<NodeId>& target) c
 ListPlanner::Plan ListPlanner::keep_chosen() {
   const std::vector<NodeId>& voters = list().voters;
   const auto forgotten = std::ranges::find_if(voters, [&](const NodeId& id) { return !nodes_->contains(id); });
-  // A list that is about to become small takes any node first.
+  // If fewer than three known voters are left, first add any node that holds the list, wherever it runs.
   if (voters.size() - (forgotten != voters.end() ? 1 : 0) < kMinVoters) {
     if (voters.size() <= 1) return next_classic_list();
     for (const Node* n : *nodes_) {
@@ -135,12 +139,13 @@ ListPlanner::Plan ListPlanner::return_to_classic() {
   if (voters_->is_small_list() || has_joined_another_cluster()) return next_classic_list();
   size_t present = 0;
   for (const Node* n : *nodes_) {
-    // An older voter knows no joint list, so the list must pass to the slot owners one voter at a time.
+    // A voter of an older release cannot read a joint list. So move to the slot owners one voter at a time instead.
     if (n->version.lacks_healing() && (has_seat(*n) || is_slot_owner(*n))) return next_classic_list();
     present += is_slot_owner(*n) && holds_our_list(*n) ? 1 : 0;
   }
   if (!voters_->wants_primaries()) return next_version(false);
-  // If the running slot owners are no majority, the chosen voters must first replace the failed ones.
+  // Hand over to the slot owners only if a majority of them runs. Until then, keep the chosen voters, which can elect
+  // replacements for the failed owners.
   return 2 * present > voters_->slot_owner_count() ? joint_list(list().voters) : keep_chosen();
 }
 

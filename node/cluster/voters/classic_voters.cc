@@ -1,4 +1,5 @@
-// The classic rules make all nodes the voters of a cluster with one or two slot owners, and otherwise the slot owners.
+// Plans the list under the classic rules: all nodes vote if there are one or two slot owners, and otherwise the slot
+// owners vote.
 #include "node/cluster/links/links.h"
 #include "node/cluster/voters/list_planner.h"
 #include "node/cluster/voters/voter_list.h"
@@ -14,8 +15,8 @@ bus::VoterList ListPlanner::next_version(bool is_chosen) const {
   return {.version = list().version + 1, .founder = list().founder, .voters = list().voters, .chosen = is_chosen};
 }
 
-// The reachable slot owner with the smallest ID proposes. Any voter may do so on a chosen list, or if no voter owns
-// slots. Nobody waits for an older node, which could not end a joint list.
+// The proposer is the reachable voter with the smallest ID. It must own slots, unless the list is a chosen one or no
+// voter owns slots. This node does not defer to a node of an older release, which could not end a joint list.
 bool ListPlanner::is_proposer() const {
   const auto is_ours = [&](const Node* n) { return voters_->is_voter(*n) && !voters_->has_another_founder(*n); };
   const bool needs_owner =
@@ -40,7 +41,7 @@ ListPlanner::Plan ListPlanner::next_list() {
   return list().primaries ? joint_list(target_) : next_version(true);
 }
 
-// Removes one voter at a time, and never this node, until the list is small.
+// Returns the list with one voter fewer, or nullopt once the list is small. It never removes this node.
 ListPlanner::Plan ListPlanner::yield_to_rival() const {
   if (!decides_by_vote(list())) return std::nullopt;
   bus::VoterList next = next_version(false);
@@ -48,8 +49,8 @@ ListPlanner::Plan ListPlanner::yield_to_rival() const {
   return next;
 }
 
-// A single voter adds all others at once, since a list of two would not survive the new voter's failure. So it waits a
-// moment for the nodes that do not hold the list yet.
+// Returns false while a sole voter briefly waits for reachable nodes to get its list. It then adds them all in one
+// version, since a list of two would not survive the failure of the new voter.
 bool ListPlanner::may_add_newcomers() const {
   if (list().voters.size() != 1 || voters_->held_since() <= now() - kFoundingDelay) return true;
   return std::ranges::none_of(*nodes_, [&](const Node* n) {
@@ -57,7 +58,8 @@ bool ListPlanner::may_add_newcomers() const {
   });
 }
 
-// The majorities of the list and of the slot owners meet only if at most one slot owner is missing from the list.
+// True if the slot owners cannot take over the voting yet, because two or more of them are not on the list. A majority
+// of the list and a majority of the slot owners might then not overlap.
 bool ListPlanner::must_wait_for_owners() const {
   const auto is_missing = [&](const Node* n) {
     return is_slot_owner(*n) && !n->is_redis() && !is_on_list(list(), n->id);
@@ -85,7 +87,7 @@ ListPlanner::Plan ListPlanner::next_classic_list() const {
   }
   if (!may_add_newcomers()) return std::nullopt;
   for (const Node* n : *nodes_) {
-    // A node that does not hold the list would not answer as a voter.
+    // Add only a node that already holds a version of the list. Any other node would not answer as a voter.
     const bool is_ready = n->is_guccho() && links_->is_reachable(*n) && voters_->has_our_founder(*n);
     if (is_on_list(list(), n->id) || !is_ready || !should_vote(n) || next.voters.size() == bus::kMaxVoters) continue;
     add_voter(next, n->id);

@@ -1,4 +1,5 @@
-// A part of Voters that says which list should come next. It only proposes, and each voter checks the step.
+// Plans the next version of the voter list for the `Voters` class. The plan is only a proposal: each voter checks that
+// the change is safe.
 #pragma once
 
 #include <optional>
@@ -13,11 +14,12 @@ class ListPlanner : Context {
  public:
   using Context::Context;
 
-  // One proposer at a time keeps ballots from competing. Safety does not depend on that.
+  // True if this node is the one that should propose. A single proposer avoids competing ballots, but several are safe.
   bool is_proposer() const;
-  // Returns nullopt if the list should stay as it is.
+  // Returns the next version to propose, or nullopt if the list should stay as it is.
   std::optional<bus::VoterList> next_list();
-  // All nodes answer and know chosen voters, and their places have allowed a useful list for a while.
+  // True if the cluster may switch to chosen voters: all nodes answer and support them, and the nodes' zones and
+  // machines have allowed the same useful list for a while.
   bool may_begin_to_choose();
 
  private:
@@ -47,7 +49,7 @@ class ListPlanner : Context {
   Plan keep_chosen();
   Plan return_to_classic();
 
-  // The voters that this node would choose, and since when.
+  // The voters that this node would choose, and the time at which that choice last changed.
   std::vector<NodeId> target_;
   Instant target_since_{};
 };

@@ -1,8 +1,8 @@
-// A voter loses its promises with its state file, or by a soft CLUSTER RESET. It may have helped to decide a list that
-// it no longer knows, so it must not vote by an older one.
+// Handles a voter that has lost its promises, through the loss of its state file or a soft CLUSTER RESET. The voter may
+// have helped to decide a newer list than the one that it holds, so it stops voting.
 //
-// It votes again once it can rule such a list out. A newer list needs the acceptance of a majority, and each voter
-// shows its acceptance in all its messages. So it is enough to hear steady voters without whom there is no majority.
+// The voter resumes once it knows that no newer list exists. A majority must accept a newer list, and each voter shows
+// in all its messages whether it has accepted one. So it is enough that half of the voters show that they have not.
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/voters/voters.h"
@@ -10,7 +10,7 @@
 namespace guccho::cluster {
 namespace {
 
-// A proposal that counted a lost promise has ended by then.
+// After this time, every proposal that may have counted a lost promise has ended.
 constexpr Millis kProposalsEnded{1500};
 
 }  // namespace
@@ -33,7 +33,8 @@ void Voters::start() {
       "others have shown that nothing depends on that.");
 }
 
-// After a soft reset, the node may meet its cluster again under the same ID.
+// Drops the list. After a soft reset, a node that held a list becomes unsure, since it may rejoin its cluster under the
+// same ID.
 void Voters::reset(bool is_hard) {
   has_forgotten_ = !is_hard && (has_forgotten_ || list().version != 0);
   hold({.unsure = has_forgotten_});
@@ -42,12 +43,14 @@ void Voters::reset(bool is_hard) {
   proposer_ = {};
 }
 
-// A start and a reset both clear what the peers have said, so this word is newer than the loss.
+// True if the peer is reachable, holds our list and has accepted no next one. This information is newer than the loss
+// of our promises, because a start and a reset both clear what the peers have said.
 bool Voters::shows_our_list(const Node& node) const {
   return links_->is_reachable(node) && node.own.meant && is_steady_voter(node);
 }
 
-// If the slot owners vote, their votes are in nodes.conf, and there is no list to lose.
+// True if the peers confirm that the slot owners vote. This node has then lost nothing that matters: its last vote is
+// in nodes.conf, and no list is in use.
 bool Voters::peers_say_primaries_vote() const {
   if (votes_by_list() || !wants_primaries()) return false;
   bool is_told = false;
@@ -64,7 +67,7 @@ bool Voters::peers_say_primaries_vote() const {
 }
 
 bool Voters::rules_out_unknown_list() const {
-  // If all members have answered, it does not matter that some of them are unsure too.
+  // A newer list is also ruled out if all peers have answered and none shows one, even if some of them are unsure too.
   const bool all_agree = std::ranges::all_of(*nodes_, [&](const Node* n) {
     return !n->is_peer() || shows_our_list(*n) ||
            (links_->is_reachable(*n) && (n->is_redis() || (n->own.unsure && names_our_list(n->own))));

@@ -1,4 +1,5 @@
-// A list without a living majority can never change by agreement. Only an administrator or the operator replaces it.
+// Replaces a list whose majority is gone. The voters can never agree on a change of such a list, so this takes an order
+// from an administrator or the operator.
 #include <fmt/core.h>
 
 #include "node/cluster/links/links.h"
@@ -7,8 +8,8 @@
 namespace guccho::cluster {
 namespace {
 
-// The new list must outrank all that the lost voters may have decided among themselves. Its version is random, since
-// two administrators may replace the list on both sides of a partition.
+// A replacement list skips at least this many versions, to outrank any list that the lost voters may have decided. It
+// skips a random number more, since two administrators may replace the list on both sides of a partition.
 constexpr uint64_t kMinVersionsSkipped = 1000;
 
 }  // namespace
@@ -18,7 +19,8 @@ size_t Voters::known_voters() const {
       std::ranges::count_if(list().voters, [&](const NodeId& id) { return nodes_->contains(id); }));
 }
 
-// The other one of two voters was forgotten. It cannot have decided anything without this slot owner.
+// True if this slot owner is one of two voters and the other one was forgotten. The other voter cannot have decided
+// anything alone, so this node may go on without it.
 bool Voters::is_left_alone() const {
   if (list().primaries || list().voters.size() != 2 || may_have_accepted()) return false;
   return is_on_list(list(), self_->id) && is_slot_owner(*self_) && known_voters() == 1;
@@ -64,7 +66,8 @@ bool Voters::found_list_again() {
   return true;
 }
 
-// A voter with an open link is alive, whatever the operator's proof says.
+// True if so many voters are in `ended` that the rest are no majority. A voter with an open link counts as alive, even
+// if the operator lists it in `ended`.
 bool Voters::majority_has_ended(const std::vector<NodeId>& ended) const {
   Tally gone = tally();
   for (const Node* n : *nodes_) {

@@ -1,4 +1,4 @@
-// Who votes by the list that this node holds, and which voters make a majority.
+// Says which nodes vote under this node's list, and which sets of voters are a majority.
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/voters/voters.h"
@@ -11,7 +11,8 @@ void Voters::hold(ElectorateState state) {
   list_digest_ = electorate_digest(list());
 }
 
-// A single Redis replica is enough. It counts its votes by the slot owners, whose majority need not meet the list's.
+// Even one Redis replica makes the slot owners vote. As a candidate it counts only their votes, and their majority need
+// not overlap with a majority of the list.
 bool Voters::wants_primaries() const {
   return slot_owner_count() >= kMinVoters || std::ranges::any_of(*nodes_, [](const Node* n) {
            return n->is_redis() && (n->is_replica() || n->owns_slots());
@@ -39,7 +40,7 @@ bool Voters::is_judge(const Node& node) const {
   return votes_by_list() && !is_small_list() ? is_on_list(list(), node.id) : is_slot_owner(node);
 }
 
-// Older releases send no digest.
+// True if the header names this node's list. A digest of 0 matches any list, since older releases send no digest.
 bool Voters::names_our_list(const bus::OwnHeader& own) const {
   return own.electorate_tag == list_tag_ && (own.electorate_digest == 0 || own.electorate_digest == list_digest_);
 }
@@ -59,7 +60,7 @@ bool Voters::is_steady_voter(const Node& node) const {
 bool Voters::may_elect_for(const Node& primary, uint64_t candidate_tag) const {
   const uint64_t tag = primary.own.electorate_tag;
   if (tag != 0 && same_founder(tag, candidate_tag)) return true;
-  // A primary that has been silent since this process started gets the benefit of the doubt.
+  // If we have not heard the primary's list since this process started, assume that it uses the same voters as we do.
   return votes_by_list() ? !primary.own.meant && !primary.is_redis() : !primary.own.by_list;
 }
 
@@ -90,13 +91,14 @@ bool Voters::reaches_quorum() const {
   return reached.is_majority();
 }
 
-// On a list, half of an even number of voters is enough, since the other half can elect nobody. That holds only for
-// steady voters. A voter that has accepted a shorter list may be part of a smaller majority.
+// Under a list, exactly half of the voters is also enough, since the other half can elect nobody. Only steady voters
+// count for that half: a voter that has accepted a shorter list may be part of a smaller majority.
 bool Voters::meets_every_majority(const Tally& heard, const Tally& steady) const {
   return heard.is_majority() || (!votes_by_primaries() && !may_have_accepted() && steady.prevents_majority());
 }
 
-// This node of a small cluster has lost its list. The others may have replaced it by that list.
+// True if this node has lost its list in a cluster with fewer than three slot owners. The other nodes may still hold
+// that list, and may have elected a replacement for this node.
 bool Voters::may_be_replaced_unseen() const {
   return is_unsure() && list().version == 0 && !is_alone_by_order_ && slot_owner_count() < kMinVoters &&
          nodes_->size() >= kMinVoters;

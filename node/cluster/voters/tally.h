@@ -1,5 +1,5 @@
-// Counts the voters that agree on something. While the list is joint, they must be a majority twice: of the list, and
-// of the primaries that own slots.
+// Counts the voters that agree on something. A joint list needs two majorities: one of the listed nodes, and one of the
+// primaries that own slots.
 #pragma once
 
 #include "node/cluster/common/node.h"
@@ -17,19 +17,19 @@ class Tally {
     bool prevents_majority() const { return votes && counted > 0 && 2 * counted >= size; }
   };
 
-  // Voters::tally() makes one for the voters of the moment.
+  // Use Voters::tally() to get an empty tally for the present voters.
   Tally(const bus::VoterList& list, Group listed, Group primaries)
       : list_(list), listed_(listed), primaries_(primaries) {}
 
-  // Ignores a node that is no voter. A primary that may have a successor still counts on a list.
+  // Counts the node if it is a voter. With `may_have_successor`, it counts as a listed voter but not as a slot owner.
   void add(const Node& node, bool may_have_successor = false) {
     if (is_on_list(list_, node.id)) ++listed_.counted;
     if (is_slot_owner(node) && !may_have_successor) ++primaries_.counted;
   }
-  // Adds a node that this node has forgotten, if it is on the list.
+  // Counts a voter that is still on the list, but no longer in the node table.
   void add_forgotten(const NodeId& id) { listed_.counted += is_on_list(list_, id) ? 1 : 0; }
   bool is_majority() const { return listed_.is_majority() && primaries_.is_majority(); }
-  // The other voters are no majority. Half of an even number is enough for that.
+  // True if the voters not counted here cannot form a majority. Counting exactly half of the voters is enough.
   bool prevents_majority() const { return listed_.prevents_majority() || primaries_.prevents_majority(); }
 
  private:

@@ -18,7 +18,8 @@ std::string_view place_of(const Nominee& nominee, FailureDomain domain) {
   return domain == FailureDomain::kZone ? nominee.zone : nominee.machine;
 }
 
-// Returns 0 if each list would have half of its voters in one place.
+// Returns the greatest odd size of a list in which every place (a zone, machine or node, as `domain` says) has less
+// than half of the voters. Returns 0 if there is no such list.
 size_t longest_list(const std::vector<const Nominee*>& nominees, FailureDomain domain) {
   Seats offered;
   for (const Nominee* nominee : nominees) ++offered[place_of(*nominee, domain)];
@@ -30,8 +31,8 @@ size_t longest_list(const std::vector<const Nominee*>& nominees, FailureDomain d
   return 0;
 }
 
-// Zones get their seats in turn, so a zone keeps its share during an outage. Otherwise primaries go first, so that they
-// can serve without their replicas.
+// Picks the voters. Zones get their seats in turn, so a zone keeps its share during an outage. After that, reachable
+// nodes are preferred, and then primaries, so that the primaries can serve without their replicas.
 std::vector<NodeId> fill_seats(std::vector<const Nominee*> nominees, FailureDomain domain) {
   const size_t size = longest_list(nominees, domain);
   Seats by_place;

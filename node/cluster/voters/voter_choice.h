@@ -10,10 +10,10 @@
 
 namespace guccho::cluster {
 
-// Each voter syncs a file for each election and each slot move.
+// The list is kept short because each voter syncs a file for each election and each slot move.
 inline constexpr size_t kMaxChosenVoters = 15;
-// Each voter watches all nodes. Above this number, a list is worth its price even if it protects against no shared
-// failure.
+// With more classic voters than this, the cluster chooses a list even if that protects against no zone or machine
+// failure. The reason is traffic: each voter watches all nodes.
 inline constexpr size_t kMaxClassicVoters = 32;
 
 struct Nominee {
@@ -21,10 +21,10 @@ struct Nominee {
   std::string_view zone;
   std::string_view machine;
   bool is_primary = false;
-  bool is_away = false;  // a voter that has been failed for long
+  bool is_away = false;  // a present voter that is unreachable
 };
 
-// Ascending by the size of the loss.
+// What can fail as a whole, from the smallest unit to the largest.
 enum class FailureDomain : uint8_t { kNode, kMachine, kZone };
 
 struct VoterChoice {
@@ -32,8 +32,8 @@ struct VoterChoice {
   FailureDomain survives = FailureDomain::kNode;
 };
 
-// Returns the longest list that survives the largest domain. Nominees that are away stay only if it needs them for
-// that.
+// Returns the longest list that keeps a majority when any one zone fails, or else any one machine, or else any one
+// node. It includes nominees with `is_away` only if no such list exists without them.
 VoterChoice choose_voters(std::span<const Nominee> nominees);
 
 }  // namespace guccho::cluster

@@ -1,4 +1,4 @@
-// The names of a voter list, and the rule by which it may change.
+// Computes the tag and the digest of a voter list, and checks which changes of a list are safe.
 #include "node/cluster/voters/voter_list.h"
 
 #include <algorithm>
@@ -44,7 +44,7 @@ bool is_one_change(const bus::VoterList& from, const bus::VoterList& to, const s
   if (to.version != from.version + 1 || to.founder != from.founder || to.voters.empty()) return false;
   if (from.joint) return !to.joint && to.voters == from.voters;
   if (to.joint) return from.primaries || to.voters == from.voters;
-  // A change between the slot owners and a list leaves the voters as they are.
+  // A switch between voting by slot owners and voting by list must keep the same set of voters.
   if (from.primaries) return !to.primaries && to.voters == slot_owners;
   if (to.primaries) return to.voters == from.voters;
   if (from.voters.size() == 1 &&

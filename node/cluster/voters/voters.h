@@ -1,12 +1,12 @@
 // Decides who votes, and counts majorities. docs/internals/voters.md has the design and the argument for its safety.
 //
 // The slot owners vote, as in Redis, unless this node holds a *voter list* that says otherwise. The voters agree on
-// each next version of the list by Paxos. A version differs from the last one so little that their majorities meet.
+// each next version of the list by Paxos. Two consecutive versions differ so little that their majorities overlap.
 //
 // States:    the proposer is Idle -> Preparing -> Accepting -> Idle. A node that may have lost its promises is
 //            *unsure*. It neither votes nor stands for election.
-// Messages:  PREPARE, PROMISE, ACCEPT, ACCEPTED and REFUSE, each behind the sender's ledger. Heartbeats spread a
-//            decided list.
+// Messages:  PREPARE, PROMISE, ACCEPT, ACCEPTED and REFUSE, each preceded by the sender's ledger. Heartbeats
+//            spread a decided list.
 // Saved:     the state file has the list, the promised ballot, the accepted value, and whether this node is unsure.
 // Waits:     a proposal ends after a second. A node stays unsure until enough other voters have shown their lists.
 #pragma once
@@ -24,15 +24,15 @@
 
 namespace guccho::cluster {
 
-// These counts over all nodes are a cache.
+// Caches counts over all nodes. Voters::update_census() counts again after the view of the cluster has changed.
 struct Census {
-  uint64_t version = 0;  // of the changes that it includes
+  uint64_t version = 0;  // the version of the view at the last count
   std::optional<Instant> counted_at;
   uint16_t size = 0;  // the number of slot owners
   uint16_t slots_pfail = 0;
   uint16_t slots_fail = 0;
   bool has_voters = false;
-  bool meets_every_majority = false;  // Every election needs a voter that this node reaches.
+  bool meets_every_majority = false;  // true if every possible majority includes a voter that this node reaches
 };
 
 class Voters : Context {
@@ -41,57 +41,62 @@ class Voters : Context {
 
   // --- the list (majorities.cc) ---
   const bus::VoterList& list() const { return saved_.list; }
-  // Each header names the list by these two (voter_list.h).
+  // Return the tag and the digest by which each message header identifies this node's list (voter_list.h).
   uint64_t list_tag() const { return list_tag_; }
   uint32_t list_digest() const { return list_digest_; }
-  // Both of these hold while the list is joint.
+  // Say which group votes: the nodes on the list, or the slot owners. Both are true while the list is joint.
   bool votes_by_list() const { return list().version != 0 && !list().primaries; }
   bool votes_by_primaries() const { return !votes_by_list() || list().joint; }
-  // Returns true if the slot owners should vote: there are three of them, or a node runs Redis.
+  // True if the slot owners should vote: there are at least three, or a Redis node is a replica or owns slots.
   bool wants_primaries() const;
-  // A small list has fewer than three voters, and elects nobody.
+  // True if the voters are a *small list*: one with fewer than three voters, which elects nobody.
   bool is_small_list() const { return votes_by_list() && !decides_by_vote(list()); }
-  // A small list may have been decided, so this node must not vote or stand by the present one.
+  // True if this node has accepted a small list as the next version. That version may be decided already, so this node
+  // must neither vote nor stand for election under the present list.
   bool accepted_small_list() const;
   bool no_automatic_failover() const;
-  // This node is on a small list, and not even the next list can be decided without it.
+  // True if this node is on a small list and has accepted no next one. The other nodes can then decide nothing without
+  // this node, not even the next list.
   bool decides_nothing_without_us() const;
   bool is_unsure() const { return saved_.unsure; }
-  // This node may once have been a voter under its ID, and does not know what it did then.
+  // True if this node may have been a voter under its present ID, and has lost the promises that it made then.
   bool has_forgotten() const { return has_forgotten_; }
-  // This node has accepted a next list, or cannot rule that out.
+  // True if this node has accepted a next version of the list, or cannot rule that out.
   bool may_have_accepted() const { return saved_.accepted.version != 0 || is_unsure(); }
-  // Returns nullopt for a list that came from the state file.
+  // Returns when this node adopted its list, or nullopt if the list came from the state file.
   std::optional<Instant> held_since() const { return held_since_; }
-  // Two clusters were joined, and this node's list is the one that must end.
+  // True if two clusters were joined, and this node's list must give way to the other cluster's list.
   bool yields_to_rival() const { return rival_.heard_at > now() - kRivalForgotten; }
 
   // --- the nodes (majorities.cc) ---
   bool is_voter(const Node& node) const;
-  // The judges are the voters. With a small list they are the slot owners, so that clients still learn of a failure.
+  // True if the node's failure reports count. The judges are the voters (of a joint list, only the listed ones). Under
+  // a small list they are the slot owners, so that clients still learn of a failure.
   bool is_judge(const Node& node) const;
   bool names_our_list(const bus::OwnHeader& own) const;
   bool has_our_founder(const Node& node) const;
   bool has_another_founder(const Node& node) const;
-  // A steady voter holds this list and has accepted no next one. So it cannot have voted by another list.
+  // True if the node holds our list and has accepted no next one. Such a voter cannot have voted under another list.
   bool is_steady_voter(const Node& node) const;
-  // Returns false if the primary counts by another list, whose voters could elect a second replica in the same epoch.
+  // Returns false if the primary uses other voters than its candidate does. Those voters could elect a second replica
+  // in the same epoch.
   bool may_elect_for(const Node& primary, uint64_t candidate_tag) const;
 
   // --- counting (majorities.cc) ---
   // Returns an empty count for the present voters.
   Tally tally() const;
   size_t slot_owner_count() const;
-  // Of a joint list, this counts the list alone.
+  // Returns the number of voters. For a joint list, it counts only the listed nodes.
   size_t voter_count() const { return votes_by_list() ? list().voters.size() : slot_owner_count(); }
   size_t judges_needed() const { return (is_small_list() ? slot_owner_count() : voter_count()) / 2 + 1; }
   bool reaches_quorum() const;
-  // Returns true if every election needs one of the `heard` voters. `steady` counts the steady ones among them.
+  // True if every possible majority includes one of the `heard` voters. `steady` counts those of them for which
+  // is_steady_voter() is true.
   bool meets_every_majority(const Tally& heard, const Tally& steady) const;
-  // Returns the last count, which update_census() and slot_owner_count() bring up to date.
+  // Returns the cached counts, which may be stale. update_census() and slot_owner_count() refresh them.
   const Census& census() const { return census_; }
   void update_census() const;
-  // An administrator has accepted the loss of this primary's data.
+  // Called when an administrator accepts the loss of this primary's data.
   void note_alone_by_order() { is_alone_by_order_ = true; }
 
   // --- the agreement on the next list (agreement.cc) ---
@@ -106,13 +111,14 @@ class Voters : Context {
   void on_promises_request(const Node& sender);
 
   // --- voters that are gone (lost_voters.cc) ---
-  // Returns true if the list could not change any more after this node was forgotten.
+  // True if `node` must not be forgotten, because the other reachable voters are too few to change the list.
   bool is_vote_needed(const Node& node) const;
   void report_lost_voters();
-  // Obeys CLUSTER FAILOVER TAKEOVER on a primary. Returns false unless a majority of the list was forgotten.
+  // Replaces the list for CLUSTER FAILOVER TAKEOVER on a primary. Does nothing and returns false unless so many voters
+  // were forgotten that no majority is left.
   bool found_list_again();
   bool majority_has_ended(const std::vector<NodeId>& ended) const;
-  // Without asking anybody, makes a list that lacks these voters and the forgotten ones.
+  // Makes a new list without the `ended` voters and the forgotten ones. No other voter is asked.
   void drop_voters(const std::vector<NodeId>& ended);
   Answer handle(const request::DropVoters& r);
 
@@ -139,9 +145,9 @@ class Voters : Context {
   struct Rival {
     NodeId founder;
     std::optional<Instant> heard_at;
-    NodeId logged_founder;  // of a list that this node did not take
+    NodeId logged_founder;  // the founder of the last list that was logged as not taken
   };
-  // When a peer last sent its ledger for a change of the list, and which list it held then.
+  // Records when a peer last sent its ledger for a change of the list, and which list the peer held then.
   struct Handover {
     Instant at{};
     uint64_t list_tag = 0;
@@ -185,7 +191,7 @@ class Voters : Context {
   uint64_t list_tag_ = 0;
   uint32_t list_digest_ = 0;
   bool has_forgotten_ = false;
-  Instant forgot_at_{};  // the last start or reset
+  Instant forgot_at_{};  // the time of the last start or reset
   std::optional<Instant> held_since_;
   Instant accepted_at_{};
   Proposer proposer_;
