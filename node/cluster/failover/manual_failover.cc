@@ -1,4 +1,4 @@
-// The primary pauses its writes, and its replica catches up to the last byte.
+// Runs a planned failover: the primary pauses its writes, and the replica catches up before it asks for votes.
 #include "node/cluster/failover/manual_failover.h"
 
 #include <fmt/core.h>
@@ -30,7 +30,8 @@ void ManualFailover::end() {
   step_->changed(Urgency::kNow);
 }
 
-// The writes wait for twice the timeout, so that the news of a late win still finds none accepted.
+// Pauses this primary's writes for its replica's failover. The workers get twice the failover timeout as their limit,
+// so that they accept no write before the news of a late win arrives.
 void ManualFailover::on_pause_request(const Node& sender) {
   if (!self_->is_primary() || sender.primary != self_ || recovery_->is_awaiting_takeover() ||
       recovery_->is_asking_replicas())
@@ -41,7 +42,8 @@ void ManualFailover::on_pause_request(const Node& sender) {
   step_->log(LogLevel::kWarning, fmt::format("Manual failover requested by replica {}.", sender.id.view()));
 }
 
-// The offset of a paused primary still grows by the PINGs in its stream.
+// Records the offset that this replica must reach. The offset can still grow, because a paused primary keeps sending
+// PINGs in its replication stream.
 void ManualFailover::on_paused_primary(ReplOffset offset) {
   if (auto* catching_up = std::get_if<CatchingUp>(&state_))
     catching_up->final_offset = std::max(catching_up->final_offset, offset);
@@ -50,7 +52,8 @@ void ManualFailover::on_paused_primary(ReplOffset offset) {
   step_->notice(fmt::format("Manual failover: the primary has paused its writes at offset {}", offset.value));
 }
 
-// Until its first sync has ended, a replica's offset is from another stream, and cannot be compared.
+// True if this replica has applied its primary's stream up to `final_offset`. The data must come from this primary:
+// until the first sync ends, the replica's offset belongs to another stream and cannot be compared.
 bool ManualFailover::has_all_writes(ReplOffset final_offset) const {
   const ReplicationStatus& status = copy_->replication();
   return status.link_up && self_->primary != nullptr && copy_->held().source == self_->primary->id &&

@@ -1,11 +1,11 @@
-// Passes the primary's role to a replica although the primary has not failed, or without waiting for that verdict.
+// Passes the primary's role to a replica on request, without waiting until the primary is declared failed.
 //
 // States:    a primary goes Idle -> Paused, and holds its writes back. Its replica goes Idle -> AwaitingPause ->
-//            CatchingUp -> Standing, in which Election runs a forced election. FORCE goes to Standing at once, and so
-//            does a request from a primary that has lost its data. TAKEOVER skips the election.
+//            CatchingUp -> Standing. In Standing, the `Election` class runs a forced election. FORCE goes straight to
+//            Standing, and so does a request from a primary that has lost its data. TAKEOVER skips the election.
 // Messages:  MFSTART asks for the pause. The paused primary's headers carry its final offset.
 // Saved:     nothing.
-// Waits:     each state ends with a change of the role, or after the manual failover timeout of 5 s.
+// Waits:     a failover ends when this node's role changes, or after the manual failover timeout of 5 s.
 #pragma once
 
 #include <algorithm>
@@ -24,7 +24,8 @@ class ManualFailover : Context {
   bool is_paused() const { return std::holds_alternative<Paused>(state_); }
   bool has_final_offset() const { return is_paused() && std::get<Paused>(state_).has_final_offset; }
   bool is_standing() const { return std::holds_alternative<Standing>(state_); }
-  // The primary resumes its writes after the timeout. So a vote must not count later, even if no tick has come yet.
+  // True while this replica may win a forced election. Checks the deadline itself instead of waiting for tick(): the
+  // primary resumes its writes after the timeout, so a later vote must not count.
   bool forces_election() const { return is_standing() && now() < until_; }
   // Returns true if this replica may be elected although it is not in sync.
   bool accepts_loss() const { return accepts_loss_; }
@@ -32,20 +33,21 @@ class ManualFailover : Context {
   // --- the pause (manual_failover.cc) ---
   void on_pause_request(const Node& sender);
   void on_paused_primary(ReplOffset offset);
-  // From this time on, the replica stands even if the primary's last writes have not arrived.
+  // Sets the time at which this replica starts its election even if the primary's last writes have not arrived.
   void limit_catch_up(Instant until) { catch_up_until_ = until; }
   void on_event(const ReplicationStatus& e);
   void tick();
   void end();
   void audit() const;
 
-  // --- who begins one (orders.cc) ---
+  // --- the orders that begin a failover (orders.cc) ---
   Answer handle(const request::Failover& r);
   Answer handle(const request::ElectOnProof& r);
   Answer handle(const request::TakeoverOnProof& r);
-  // A Valkey primary has stopped, and has chosen this replica.
+  // Called when a Valkey primary shuts down and has chosen this replica to take over.
   void on_primary_shutdown();
-  // The primary has lost its data. Each of its heartbeats repeats this request, or calls limit_to_timeout().
+  // Called for each heartbeat in which our primary, having lost its data, asks this replica to take over. Repeated
+  // calls extend the deadline. A heartbeat without that request leads to limit_to_timeout() instead.
   void on_takeover_request(bool accepts_loss);
   void limit_to_timeout() { until_ = std::min<Instant>(until_, now() + config_.manual_failover_timeout); }
 
@@ -53,7 +55,7 @@ class ManualFailover : Context {
   struct Idle {};
   struct Paused {
     NodeId replica;
-    bool has_final_offset = false;  // No write is under way any more.
+    bool has_final_offset = false;  // true once all writes that were under way have finished
   };
   struct AwaitingPause {};
   struct CatchingUp {

@@ -1,4 +1,5 @@
-// The orders that begin a failover: CLUSTER FAILOVER, the operator's orders with a proof, and a primary's requests.
+// Handles the orders that begin a failover: CLUSTER FAILOVER, a primary's request, and the operator's orders, which
+// come with proof that the primary has terminated.
 #include <fmt/core.h>
 
 #include "node/cluster/copy/local_copy.h"
@@ -61,7 +62,8 @@ void ManualFailover::on_primary_shutdown() {
 
 void ManualFailover::on_takeover_request(bool accepts_loss) {
   if (is_running() && accepts_loss_ == accepts_loss) {
-    // The primary serves nothing meanwhile, so the election may take as long as slow disks need.
+    // Extend the deadline, so that the election has time even on slow disks. That is safe, because the primary serves
+    // nothing meanwhile.
     if (is_standing()) until_ = now() + std::max(config_.manual_failover_timeout, election_->deadline());
     return;
   }
@@ -71,7 +73,8 @@ void ManualFailover::on_takeover_request(bool accepts_loss) {
   accepts_loss_ = accepts_loss;
 }
 
-// A sibling may have been elected since the operator looked.
+// Refuses unless this node is still a replica of `primary`. Another replica may have been elected since the operator
+// checked.
 OrRefusal<void> ManualFailover::check_replica_of(const NodeId& primary) const {
   if (self_->is_replica() && self_->primary != nullptr && self_->primary->id == primary) return {};
   return refuse(Refusal::Kind::kWrongRole, fmt::format("ERR This node is not a replica of {}", primary.view()));
@@ -83,7 +86,8 @@ Answer ManualFailover::handle(const request::ElectOnProof& r) {
   return handle(request::Failover{.mode = request::Failover::Mode::kForce, .accepts_loss = true});
 }
 
-// This node refuses the order if its own view contradicts the proof.
+// Takes over without a vote, on the operator's proof that the primary has terminated. Refuses if this node's own view
+// contradicts the proof.
 Answer ManualFailover::handle(const request::TakeoverOnProof& r) {
   using enum Refusal::Kind;
   if (const auto allowed = check_replica_of(r.node); !allowed) return std::unexpected(allowed.error());

@@ -31,7 +31,8 @@ SlotSet Leftovers::unproven_among(const SlotSet& slots) const {
   return unproven -= proven_;
 }
 
-// The proof may reach the disk only after a nodes.conf that has the new owner.
+// Records a proof that the keys of these slots may be deleted. The proof must not reach the disk before nodes.conf has
+// the slots' new owner.
 void Leftovers::note_ended_move(const SlotSet& slots) {
   if (slots.empty()) return;
   proven_ |= slots;
@@ -67,7 +68,8 @@ void Leftovers::drop_keys(const SlotSet& foreign) {
   if (!unproven.empty()) step_->emit(DropKeysInSlots{.slots = unproven});
 }
 
-// The files may have keys of slots that a move, a successor or an administrator has taken away since.
+// Looks for loaded keys in slots that this node does not own. A move, a successor or an administrator may have taken
+// the slots since the files were written.
 void Leftovers::on_event(const DatasetLoaded& e) {
   SlotSet left = proven_;
   left &= e.non_empty;
@@ -81,14 +83,15 @@ void Leftovers::on_event(const DatasetLoaded& e) {
   keep_as_spare(unproven);
 }
 
-// A replica holds its primary's data, of which this node's proofs say nothing.
+// Withdraws the proofs for slots that this node owns. A replica withdraws all proofs, because it holds its primary's
+// data, to which the proofs do not apply.
 void Leftovers::withdraw_stale_proofs() {
   if (self_->is_replica()) return withdraw_proof(SlotSet(proven_));
   if (const auto owned = slots_->of(*self_)) withdraw_proof(*owned);
 }
 
-// If this node is still a primary after all primaries have answered, nobody has replaced it, and it needs no spare
-// keys.
+// Drops the spare keys if this node is still a primary after all primaries have answered for long enough. By then it is
+// clear that no node has replaced this one.
 void Leftovers::tick() {
   if (spare_.empty()) return;
   if (self_->is_replica()) return spare_.clear();
@@ -97,7 +100,8 @@ void Leftovers::tick() {
     drop_keys(foreign_among(std::exchange(spare_, {})));
 }
 
-// A primary that may have to hand its role over deletes nothing, since any write would cost it a full sync.
+// Drops the keys in `to_drop_` only once this primary knows that it has its shard's newest data. Until then it may have
+// to become a replica, and any deletion would force it into a full sync.
 void Leftovers::review() {
   if (step_->changes.has_topology() || (self_->is_replica() && files_->will_save_state_file())) withdraw_stale_proofs();
   if (self_->is_replica()) to_drop_.reset();

@@ -1,12 +1,13 @@
-// Decides what becomes of the keys that a primary holds in slots of other nodes. See docs/internals/deletions.md.
+// Decides what happens to the keys that a primary holds in *foreign* slots, which other nodes own.
+// docs/internals/deletions.md has the design.
 //
-// States:    a foreign slot has a *proof* if an ended move has left its keys with the owner. The runtime deletes such
-//            keys, and sets all others aside. *Spare* keys stay for a while, since this node may become their owner
-//            again.
+// States:    a foreign slot has a *proof* if a move has ended and the slot's owner is known to have the keys. The
+//            runtime deletes the keys of proven slots, and sets other foreign keys aside. *Spare* keys stay for a
+//            while, since this node may own their slots again.
 // Messages:  none.
-// Saved:     the state file keeps a proof even after the keys are gone, since data files that lag may bring them back.
-//            A proof ends when the slot can get new keys here.
-// Waits:     spare keys go after all primaries have answered for 5 s and two node timeouts.
+// Saved:     the state file keeps a proof even after the keys are deleted, since older data files may bring the keys
+//            back. A proof is withdrawn when the slot can get new keys on this node.
+// Waits:     spare keys are dropped after all primaries have answered for 5 s plus two node timeouts.
 #pragma once
 
 #include <optional>
@@ -31,7 +32,7 @@ class Leftovers : Context {
   void note_received(const SlotSet& slots) { remains_ -= slots; }
   void withdraw_proof(const SlotSet& slots);
   void keep_as_spare(const SlotSet& slots);
-  // The slots must belong to other nodes.
+  // Deletes the keys of proven slots, and sets the other keys aside. This node must own none of the slots.
   void drop_keys(const SlotSet& foreign);
 
   void restore(const PersistedData& stored) { proven_ = stored.own.leftovers; }
@@ -52,7 +53,7 @@ class Leftovers : Context {
   SlotSet remains_;
   SlotSet spare_;
   Instant spare_since_{};
-  std::optional<SlotSet> to_drop_;  // These wait until this primary knows that its copy is the one to serve.
+  std::optional<SlotSet> to_drop_;  // slots to empty once this primary knows that it has its shard's newest data
 };
 
 }  // namespace guccho::cluster

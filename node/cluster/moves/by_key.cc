@@ -1,4 +1,4 @@
-// CLUSTER SETSLOT, by which an administrator moves a slot key by key. Its checks and texts are those of
+// Handles CLUSTER SETSLOT, by which an administrator moves a slot key by key. The checks and error texts are those of
 // redis-server 7.0.
 #include <fmt/core.h>
 
@@ -39,7 +39,7 @@ OrRefusal<const Node*> SlotMoves::setslot_peer(Slot slot, const NodeId& id, std:
   return node;
 }
 
-// The replicas hear of the change before the client does, since one of them takes over if this process ends.
+// Tells the replicas of the open slots before the client gets its reply, since a replica takes over if this node fails.
 Answer SlotMoves::publish_open_slots() {
   files_->save_later();
   tell_replicas();
@@ -110,7 +110,8 @@ Answer SlotMoves::handle(const request::SetSlotNode& r) {
   return publish_change();
 }
 
-// The replicas must hear of this, or they would take new keys of these slots for the remains of a move.
+// Ends any import of the added slots, and tells the replicas. Otherwise the replicas would mistake new keys in these
+// slots for the leftovers of a move.
 void SlotMoves::on_slots_added(const SlotSet& slots) {
   std::erase_if(open_.importing, [&](const auto& move) { return slots.contains(Slot(move.first)); });
   tell_replicas();

@@ -1,8 +1,8 @@
-// A majority of the voters decides a claim.
+// Asks the voters to decide a slot claim, and answers such requests. A majority decides.
 //
-// A voter that holds a claim elects no replica of its two nodes. A voter that has voted for such a replica accepts no
-// claim until it hears the outcome. So either the move comes first and the winner knows of it, or the election comes
-// first and the claim is never decided.
+// A voter that holds a claim elects no replica of the claim's source or target. A voter that has voted for such a
+// replica accepts no claim until it hears the election's outcome. So either the move comes first and the election's
+// winner knows of the move, or the election comes first and the claim is never decided.
 #include <fmt/core.h>
 
 #include "node/cluster/election/election.h"
@@ -18,7 +18,7 @@ namespace guccho::cluster {
 namespace {
 
 constexpr Millis kAskForClaimAgain{100};
-// Any other holder of a claim leaves the asking to the source for this long.
+// A node that holds another node's claim waits this long before it asks the voters, so that the source can ask first.
 constexpr Millis kHolderWaits{300};
 
 bool is_replica_in(const bus::Claim& claim, const Node& node) {
@@ -42,7 +42,8 @@ void SlotMoves::drop_claim(const bus::Claim& claim) {
   if (claim.from == self_->id) answer_hand_over(claim);
 }
 
-// The target may have become a voter by these slots, so the announcement carries the promises of the majority.
+// Applies a decided claim, and sends it to all peers that know claims. The message includes the promises of the voters
+// that accepted it, because owning these slots may make the target a voter.
 void SlotMoves::announce(const Round& round) {
   const bus::Claim& claim = round.subject();
   SlotSet slots = SlotSet::of(claim.moved);
@@ -60,10 +61,12 @@ void SlotMoves::announce(const Round& round) {
   }
 }
 
-// The replicas of the two nodes are asked too, so that a candidate among them gives way.
+// Asks the voters to accept the claim. Also asks the replicas of the source and the target, so that a candidate among
+// those replicas gives up its election.
 void SlotMoves::ask_voters(Round& round) {
   const bus::Claim& claim = round.subject();
-  // If all voters of a large cluster asked each other whenever the source is slow, they would make it slower still.
+  // In a large cluster, give a reachable source one more timeout to finish. If all voters asked each other whenever the
+  // source is slow, their messages would slow the source down further.
   const Node* source = nodes_->find(claim.from);
   const bool leaves_it_to_source =
       gossip_->is_flat() && source != nullptr && source != self_ && links_->is_reachable(*source);
@@ -84,7 +87,8 @@ void SlotMoves::pursue(const bus::Claim& claim) {
   const std::optional<Objection> objection = acceptor_->judge(Proposal::of_claim(claim));
   const bool is_void = objection && objection->is_final();
   if (is_void) acceptor_->refuse_for_good(claim);
-  // The source needs the refusal of half of the voters, since it then serves the slots again.
+  // Drop a void claim at once, except on its source. The source will serve the slots again, so it must first wait until
+  // half of the voters have refused the claim.
   if (is_void && claim.from != self_->id) return drop_claim(claim);
   Round& round = round_of(claim);
   if (round.is_lost(is_void)) return drop_claim(claim);
@@ -95,7 +99,7 @@ void SlotMoves::pursue(const bus::Claim& claim) {
 
 void SlotMoves::review() {
   for (const bus::Claim& claim : std::vector(acceptor_->claims())) pursue(claim);
-  // CLUSTER RESET forgets the claims.
+  // If CLUSTER RESET has erased the claim, fail the request that waits for its outcome.
   if (hand_over_ && acceptor_->claim_about(self_->id) == nullptr) {
     step_->emit(Reply{*std::exchange(hand_over_, std::nullopt),
                       refuse(Refusal::Kind::kWrongRole, "ERR This node has left the cluster")});

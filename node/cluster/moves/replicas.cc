@@ -1,8 +1,10 @@
-// A primary tells its replicas of its moves, with each change and once a second. A replica that takes over keeps the
-// open slots open, and deletes the copies and remains that nobody needs.
+// A primary tells its replicas of its moves, at each change and once a second. A replica that takes over keeps the open
+// slots open. It deletes unfinished copies, and the keys of slots that have moved away.
 //
-// The news travels as a module's message, which Redis skips. It has one line for each slot: "> 5 ID" leaves for that
-// node, "< 5 ID" arrives from it, and "x 5" holds useless keys.
+// The news is sent as a module message, which Redis ignores. The text has one line for each slot:
+//   "> 5 ID"  slot 5 is migrating to the node ID
+//   "< 5 ID"  slot 5 is being imported from the node ID
+//   "x 5"     the keys in slot 5 are not needed
 #include <fmt/core.h>
 
 #include "node/cluster/failover/manual_failover.h"
@@ -74,7 +76,7 @@ void SlotMoves::on_news(const Node& sender, const bus::ModuleBody& body) {
   if (auto moves = parse_news(body.payload)) of_primary_ = std::move(*moves);
 }
 
-// A Valkey primary tells the same things on the replication link.
+// Handles an order from a Valkey primary, which reports its moves on the replication link instead of the bus.
 void SlotMoves::on_event(const PrimaryOrder& e) {
   using enum PrimaryOrder::Kind;
   const Node* primary = self_->primary;
@@ -86,7 +88,8 @@ void SlotMoves::on_event(const PrimaryOrder& e) {
       break;
     case kAssigned:
     case kStable:
-      // The primary may fail before it announces a slot that it was assigned. So that slot stays open until then.
+      // Keep importing a slot that was assigned to our primary until the primary announces it, since the primary may
+      // fail first.
       if (e.node != primary->id) of_primary_.open.importing.erase(e.slot.value);
       of_primary_.open.migrating.erase(e.slot.value);
       break;
@@ -105,7 +108,8 @@ void SlotMoves::on_event(const PrimaryOrder& e) {
   }
 }
 
-// The target's heartbeat may have overtaken the claim.
+// Remembers a claim whose source is our primary. The target's heartbeat may have arrived before the claim, so this also
+// marks the keys as useless in the slots that the target already owns.
 void SlotMoves::note_claim_of_primary(const bus::Claim& claim) {
   if (self_->primary == nullptr || self_->primary->id != claim.from) return;
   claim_of_primary_ = {SlotSet::of(claim.moved), claim.to};
@@ -123,10 +127,11 @@ void SlotMoves::on_promotion() {
     if (slots_->owner(Slot(slot)) != self_ && nodes_->contains(peer)) open_.importing[slot] = peer;
   }
   for (const auto& [name, slots] : told.imports) {
-    // A source that no longer claims a slot may have deleted its own keys.
+    // Discard the keys of an unfinished import, except in unclaimed slots: there the source may have deleted its own
+    // keys.
     told.useless |= SlotSet::where([&](Slot s) { return slots.contains(s) && !slots_->is_unclaimed(s); });
   }
-  // Slots that look empty are dropped too, since keys may have arrived after the runtime's last report.
+  // Include slots that look empty, since keys may have arrived after the runtime's last report.
   const SlotSet foreign = SlotSet::where([&](Slot s) {
     return slots_->owner(s) != self_ && slots_->owner(s) != nullptr && !told.open.importing.contains(s.value);
   });

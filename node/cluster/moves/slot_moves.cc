@@ -1,4 +1,5 @@
-// Shows the moves to the view, the files and the other protocols, and takes in changes of owners and roles.
+// Reports the running moves to the view, the files and the other protocols. Updates the moves when owners or roles
+// change.
 #include "node/cluster/moves/slot_moves.h"
 
 #include <fmt/core.h>
@@ -17,7 +18,7 @@ const Arrival& SlotMoves::arrival() const {
   return has_offered_claim() ? std::get<Offered>(target_).arrival : kNone;
 }
 
-// Returns the claim that this node holds as its source, or null.
+// Returns the stored claim whose source is this node, or null.
 const bus::Claim* SlotMoves::own_claim() const {
   const auto claim = std::ranges::find(acceptor_->claims(), self_->id, &bus::Claim::from);
   return claim != acceptor_->claims().end() ? &*claim : nullptr;
@@ -40,8 +41,9 @@ NodeId SlotMoves::target_of_move() const {
   return own_claim() != nullptr ? own_claim()->to : leaving_.peer;
 }
 
-// An administrator may give slots to the target while their keys are still on the way. A running primary sets such keys
-// aside, so its replica needs the proof of a claim only if the primary has stopped.
+// Owning no slots is not enough: an administrator may give slots to the target before their keys have arrived. A
+// running primary sets such keys aside. So a replica demands a proof that its keys have moved only if its primary is
+// unreachable.
 bool SlotMoves::has_moved_shard_to(const Node& target) const {
   const Node& primary = self_->shard_primary();
   if (primary.owns_slots()) return false;
@@ -108,7 +110,7 @@ void SlotMoves::start() {
 }
 
 SlotMoves::Cause SlotMoves::on_new_owner(Slot slot, const Node& claimant) {
-  // An import key by key goes on from the new owner.
+  // If this node imports the slot key by key, continue the import from the new owner.
   if (const auto import = open_.importing.find(slot.value); import != open_.importing.end())
     import->second = claimant.id;
   const auto migration = open_.migrating.find(slot.value);
@@ -118,7 +120,8 @@ SlotMoves::Cause SlotMoves::on_new_owner(Slot slot, const Node& claimant) {
   return is_by_key ? Cause::kMoveByKey : Cause::kUnexpected;
 }
 
-// A target offers a claim only when its shard has all keys of those slots. So a claim proves that the keys here may go.
+// Records which of the lost slots have left by a claim. Their keys may be deleted here, because a target offers a claim
+// only when its shard has all keys of those slots.
 bool SlotMoves::on_shard_lost_slots(const Node& claimant, const SlotSet& lost, bool follows_new_owner) {
   const Node& primary = self_->shard_primary();
   const bus::Claim* claim = acceptor_->claim_about(primary.id);
@@ -132,7 +135,7 @@ bool SlotMoves::on_shard_lost_slots(const Node& claimant, const SlotSet& lost, b
   if (&primary == self_) {
     leftovers_->note_ended_move(moved);
   } else if (primary.version.knows_claims()) {
-    // The primary may fail before it has deleted these keys, or has told of them.
+    // Remember these slots here: our primary may fail before it deletes their keys or tells us about them.
     of_primary_.useless |= moved;
     if (!follows_new_owner) of_primary_.taken |= lost;
   }

@@ -1,14 +1,14 @@
 // Moves slots from a *source* primary to a *target*. docs/internals/slot-moves.md has the design.
 //
-// The runtime copies the keys. The target then offers a *claim*, and the source stores it and stops serving the slots.
-// The claim is decided once a majority of the voters has stored it. Only then does any node change the slots' owner.
+// The runtime copies the keys. The target then offers a *claim*, which proposes the target as the slots' new owner. The
+// source stores the claim and stops serving the slots. The claim is decided once a majority of the voters has stored
+// it. Only then does any node change the slots' owner.
 //
-// States:    the source is idle, then has leaving slots, and then holds its claim. The target goes NoArrival ->
-//            Copying -> Offered. Slots that SETSLOT has opened move key by key, without a vote.
-// Messages:  Ask, Accepted and Refused decide a claim. The target's Query gets Idle if the source has no claim. A
-// primary
-//            tells its replicas of its moves, so that a successor can continue them.
-// Saved:     the acceptor saves claims. The state file has the target's arrival, and nodes.conf the open slots.
+// States:    the source is idle, then has leaving slots, and then holds its claim. The target goes
+//            NoArrival -> Copying -> Offered. Slots that SETSLOT has opened move key by key, without a vote.
+// Messages:  Ask, Accepted and Refused decide a claim. The source answers the target's Query with Idle if it has no
+//            claim. A primary tells its replicas of its moves, so that a successor can continue them.
+// Saved:     the acceptor saves claims. The state file has the target's arrival, and nodes.conf has the open slots.
 // Waits:     each holder of a claim asks the voters until a majority accepts it or half of them refuse it. The target
 //            keeps its copy until it owns the slots, the source is idle, or the slots have another owner.
 #pragma once
@@ -33,16 +33,16 @@ class SlotMoves : Context {
 
   using Context::Context;
 
-  // --- the state, and what other protocols tell (slot_moves.cc) ---
+  // --- the state, and calls from other protocols (slot_moves.cc) ---
   bool is_busy() const;
-  // This node must keep its config epoch meanwhile, since the claim names it.
+  // True if an undecided claim may name this node. The node must then keep its config epoch, on which the claim relies.
   bool has_open_claim() const;
   bool has_offered_claim() const { return std::holds_alternative<Offered>(target_); }
   bool is_arriving() const { return !std::holds_alternative<NoArrival>(target_); }
   bool is_importing_by_key(Slot slot) const { return open_.importing.contains(slot.value); }
   // Returns true if the slot moves to this node in any way.
   bool is_coming(Slot slot) const;
-  // Returns a null ID if this primary gives no slots away.
+  // Returns the node to which this primary is moving whole slots, or a null ID if there is no such move.
   NodeId target_of_move() const;
   // Returns true if this node's shard has moved all its slots with their keys to the target.
   bool has_moved_shard_to(const Node& target) const;
@@ -51,9 +51,9 @@ class SlotMoves : Context {
   void restore(const PersistedData& stored);
   void store(OwnState& state) const { state.arrival = arrival(); }
   void start();
-  // The slot is about to pass to the claimant. Returns how this node expected that.
+  // Called just before the slot passes to `claimant`. Returns the kind of move that explains the change, if any.
   Cause on_new_owner(Slot slot, const Node& claimant);
-  // Returns true if a move has taken some of the slots.
+  // Called when `claimant` has taken slots from this shard. Returns true if a slot claim covers some of the lost slots.
   bool on_shard_lost_slots(const Node& claimant, const SlotSet& lost, bool follows_new_owner);
   void forget(const NodeId& peer);
   void on_demotion();
@@ -63,10 +63,11 @@ class SlotMoves : Context {
   // --- the source (source.cc) ---
   // Returns false if a voter, or a node of the two shards, is too old to know claims.
   bool can_confirm(const Node& from, const Node& to) const;
-  // Tells whether the voters could confirm the claim now. This only spares a round that would fail.
+  // Returns an error if the voters could not confirm the claim now. This check only avoids a round that would fail.
   Status check_voters(const bus::Claim& claim) const;
   Answer handle(const request::LeaveSlots& r);
-  // Unless this refuses, the reply comes when the claim is decided.
+  // Stores the claim and starts asking the voters. Unless the call is refused, `request` is answered when the outcome
+  // is known.
   OrRefusal<void> begin_hand_over(RequestId request, const bus::Claim& claim);
   void on_arrival_query(const Node& sender, const bus::Claim& query);
 
@@ -74,7 +75,7 @@ class SlotMoves : Context {
   Answer handle(const request::ExpectSlots& r);
   Answer handle(const request::OfferClaim& r);
   Answer handle(const request::EndArrival& r);
-  // A peer says that this node owns these slots.
+  // Called when a peer lists this node as the owner of the slots in `body`.
   void on_own_slots(const bus::UpdateBody& body);
   void on_source_idle(const Node& sender, const bus::Claim& answered);
 
@@ -89,7 +90,7 @@ class SlotMoves : Context {
   void on_event(const PrimaryOrder& e);
   void on_promotion();
   void on_detach() { of_primary_ = {}; }
-  // The successor has taken the peer's last slot.
+  // Called when `successor` has taken the last slot of `peer`. Moves key by key then continue with `successor`.
   void replace_peer(const NodeId& peer, const NodeId& successor);
   void tick();
 
@@ -101,7 +102,7 @@ class SlotMoves : Context {
   void on_slots_added(const SlotSet& slots);
   void on_slots_removed(const SlotSet& slots);
 
-  // --- moves beside a node that knows no claims (unconfirmed.cc) ---
+  // --- moves without a vote, when a node is too old to know claims (unconfirmed.cc) ---
   Answer handle(const request::ReceiveSlots& r);
   Answer handle(const request::ClaimReceived& r);
   Answer handle(const request::GiveSlots& r);
@@ -124,7 +125,8 @@ class SlotMoves : Context {
   struct Copying {
     Arrival arrival;
   };
-  // The source may have a claim, which the voters can decide without this node.
+  // The target has offered a claim. The source may have stored it, and the voters can then decide it without the
+  // target.
   struct Offered {
     Arrival arrival;
     uint64_t query_number = 0;
@@ -133,9 +135,9 @@ class SlotMoves : Context {
   // What a replica knows of its primary's moves.
   struct MovesOfPrimary {
     OpenSlots open;
-    SlotSet useless;                         // The keys here are a copy, or the remains of a move.
-    SlotSet taken;                           // Another shard has claimed these without a known move.
-    std::map<std::string, SlotSet> imports;  // of a Valkey primary, by name
+    SlotSet useless;                         // These hold only an unfinished copy, or keys that have moved away.
+    SlotSet taken;                           // Another shard has taken these slots, perhaps without a move.
+    std::map<std::string, SlotSet> imports;  // the running imports of a Valkey primary, by name
   };
   struct DelayedReply {
     RequestId request;
@@ -187,7 +189,7 @@ class SlotMoves : Context {
   std::vector<Round> rounds_;  // one for each claim that this node holds
 
   OpenSlots open_;
-  std::vector<PersistedNode::Moving> with_unknown_peers_;  // from nodes.conf, until the log has told of them
+  std::vector<PersistedNode::Moving> with_unknown_peers_;  // read from nodes.conf, and kept until start() logs them
 
   MovesOfPrimary of_primary_;
   WholeSlots claim_of_primary_;

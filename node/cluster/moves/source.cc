@@ -50,7 +50,8 @@ OrRefusal<const Node*> SlotMoves::other_primary(const NodeId& id) const {
   return node;
 }
 
-// A source in doubt could hand out an older copy, and a target in doubt could write into one.
+// Refuses a new move while an earlier claim is open, or while this node may not have its shard's newest data. With
+// outdated data, a source would send old keys, and a target would add keys to an old copy.
 OrRefusal<void> SlotMoves::check_settled() const {
   if (!recovery_->has_settled_data())
     return refuse(Refusal::Kind::kUndecided,
@@ -62,7 +63,7 @@ OrRefusal<void> SlotMoves::check_settled() const {
 Answer SlotMoves::handle(const request::LeaveSlots& r) {
   using enum Refusal::Kind;
   if (r.slots.empty()) {
-    // An administrator may have given the slots to the target before their keys were there.
+    // The move is over. Set aside the keys of slots that an administrator gave away before their keys had moved.
     SlotSet taken = leftovers_->unproven_among(std::exchange(leaving_, {}).slots);
     leftovers_->drop_keys(taken -= leftovers_->spare());
     return publish_change();
@@ -77,7 +78,8 @@ Answer SlotMoves::handle(const request::LeaveSlots& r) {
   }
   if (const auto settled = check_settled(); !settled) return std::unexpected(settled.error());
   if (is_arriving()) return refuse(kUndecided, kEarlierMove);
-  // Until then, this primary's predecessor may be elected, with other contents of these slots.
+  // Wait until a majority has stored our in-sync set. Before that, the previous primary may still be elected, and it
+  // may have other data in these slots.
   if (in_sync_->rule().closed)
     return refuse(kUndecided, "TRYAGAIN A majority has not stored this primary's roster yet");
   const bool is_confirmed = can_confirm(*self_, **target);
@@ -85,7 +87,7 @@ Answer SlotMoves::handle(const request::LeaveSlots& r) {
     return refuse(kUndecided, "TRYAGAIN " + ready.error().text);
   leaving_ = {r.slots, r.to};
   (void)publish_change();
-  // The replicas must hear of the move before they hear that the slots are gone, or they would set the keys aside.
+  // Announce the move to the replicas now. If they first heard that the slots are gone, they would set the keys aside.
   gossip_->ping_replicas();
   return std::string(is_confirmed ? kConfirmedSwitch : "OK");
 }
@@ -102,7 +104,8 @@ Status SlotMoves::check_hand_over(const bus::Claim& claim) const {
   return check_voters(claim);
 }
 
-// The view of this step shows the slots as in doubt, so the workers stop serving them before any voter is asked.
+// The view that this call publishes marks the slots as in doubt. So the workers stop serving the slots before any voter
+// is asked.
 OrRefusal<void> SlotMoves::begin_hand_over(RequestId request, const bus::Claim& claim) {
   if (const Status ready = check_hand_over(claim); !ready)
     return refuse(Refusal::Kind::kUndecided, "ERR " + ready.error().text);
@@ -130,7 +133,8 @@ void SlotMoves::answer_hand_over(const bus::Claim& claim) {
   step_->emit(Reply{*std::exchange(hand_over_, std::nullopt), std::move(outcome)});
 }
 
-// All slots of a claim pass at once. So if this node still owns one of them, the claim was not decided.
+// Answers Idle if this source has no move to the sender and still owns one of the queried slots. All slots of a claim
+// change their owner together, so owning one slot proves that the claim was not decided.
 void SlotMoves::on_arrival_query(const Node& sender, const bus::Claim& query) {
   const bool has_no_move = leaving_.peer != sender.id && acceptor_->claim_about(self_->id) == nullptr;
   const bool is_idle = query.from == self_->id && has_no_move && is_slot_owner(*self_) &&

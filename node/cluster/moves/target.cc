@@ -1,5 +1,5 @@
-// The target's side of a move. From its first offer on, the target keeps its copy until it knows the outcome, also
-// across a restart. It asks the source and the voters for that outcome.
+// The target's side of a move. Once the target has offered a claim, it keeps the copied keys until it knows the claim's
+// outcome, even across a restart. It asks the source and the voters for the outcome.
 #include <fmt/core.h>
 
 #include "node/cluster/availability/availability.h"
@@ -25,7 +25,7 @@ constexpr Millis kQueryPeriod{200};
 
 }
 
-// Returns the source if the slots may be copied here.
+// Returns the source node if the slots may be copied to this node, and otherwise a refusal.
 OrRefusal<const Node*> SlotMoves::prepare_import(const SlotSet& slots, const NodeId& from) {
   using enum Refusal::Kind;
   const auto source = other_primary(from);
@@ -38,7 +38,8 @@ OrRefusal<const Node*> SlotMoves::prepare_import(const SlotSet& slots, const Nod
     if (slots.contains(Slot(slot)))
       return refuse(kSlotMoving, fmt::format("{}{} arrives from {}, key by key", kOpenSlot, slot, peer.view()));
   }
-  // The move would replace these keys.
+  // If this node has keys in these slots that may exist nowhere else, set them aside first. The move would overwrite
+  // them.
   if (const SlotSet held = leftovers_->unproven_among(slots); !held.empty()) {
     leftovers_->drop_keys(held);
     return refuse(kUndecided, fmt::format("TRYAGAIN The target first sets aside the keys that it has in slot {}",
@@ -52,7 +53,7 @@ SlotSet SlotMoves::without_own(SlotSet slots) const {
   return slots;
 }
 
-// Of the `copies`, the keys in slots that have not become this node's may be deleted.
+// Ends the incoming move. Allows the deletion of the keys in those slots of `copies` that this node does not own.
 void SlotMoves::end_arrival(const SlotSet& copies) {
   leftovers_->note_ended_move(without_own(copies));
   target_ = NoArrival{};
@@ -78,7 +79,8 @@ Answer SlotMoves::handle(const request::ExpectSlots& r) {
   return publish_change();
 }
 
-// Any node of this shard may be elected next, so each one must have the keys.
+// Returns a claim for the arriving slots. Refuses unless every other node of this shard has confirmed the keys, since
+// any of those nodes may be elected next.
 Answer SlotMoves::handle(const request::OfferClaim& r) {
   using enum Refusal::Kind;
   if (!is_arriving()) return refuse(kSlotNotMoving, "ERR These slots are not arriving");
@@ -107,7 +109,8 @@ Answer SlotMoves::handle(const request::EndArrival& r) {
   return "OK";
 }
 
-// A peer lists this node with a newer epoch and with the arriving slots, so the claim was decided.
+// Takes the arriving slots if a peer lists some of them as ours, in a newer epoch. That proves that the claim was
+// decided.
 void SlotMoves::on_own_slots(const bus::UpdateBody& body) {
   if (!has_offered_claim() || !self_->is_primary() || body.config_epoch <= self_->config_epoch) return;
   const SlotSet slots = arrival().slots;
@@ -119,7 +122,8 @@ void SlotMoves::on_own_slots(const bus::UpdateBody& body) {
   gossip_->broadcast_pong();
 }
 
-// The random number in place of the epoch keeps an old answer from passing for one about the last offer.
+// Returns the query that asks for the outcome of the last offer. Its epoch field holds a random number, so that an
+// answer about an earlier offer does not match.
 bus::Claim SlotMoves::query() const {
   return {.from = arrival().from,
           .to = self_->id,
@@ -145,11 +149,12 @@ void SlotMoves::on_source_idle(const Node& sender, const bus::Claim& answered) {
   if (has_offered_claim() && copy_->is_loaded() && sender.id == arrival().from && answered == query()) drop_copy();
 }
 
-// Returns the slot's owner if that node has got the slot since the move began, and otherwise null.
+// Returns the slot's owner if the slot has passed to another node since the move began, and otherwise null.
 const Node* SlotMoves::later_owner(Slot slot) const {
   const Node* owner = slots_->owner(slot);
   if (owner == nullptr || owner->id == arrival().from) return nullptr;
-  // Once the source has given the slots up, the table may show an earlier owner again, which proves nothing.
+  // After an offer, count only an owner that claims the slot in a later epoch than the source's. Once the source has
+  // given the slot up, our table may show an earlier owner again, which proves nothing.
   const bool is_later = owner->config_epoch > arrival().from_epoch && !slots_->is_unclaimed(slot);
   return is_later || !has_offered_claim() ? owner : nullptr;
 }
@@ -157,7 +162,7 @@ const Node* SlotMoves::later_owner(Slot slot) const {
 void SlotMoves::review_arrival() {
   const Node* source = nodes_->find(arrival().from);
   if (source == nullptr) {
-    // The copy of a forgotten source's slots may be the only one, so it stays.
+    // The source was forgotten. Keep the copied keys, since they may be the only copy.
     leftovers_->withdraw_proof(arrival().slots);
     return end_arrival({});
   }
@@ -166,15 +171,17 @@ void SlotMoves::review_arrival() {
   bool is_elsewhere = later_owner(first) != nullptr;
   const Node* successor = nullptr;
   if (is_elsewhere) {
-    // A successor that this node has not heard of may have got all slots, and may have passed only some of them on.
+    // Check every slot, not just the first. A replica may have replaced this node without our knowledge, received all
+    // the slots, and passed only some of them on.
     arrival().slots.for_each([&](Slot slot) {
       const Node* owner = later_owner(slot);
       if (owner == nullptr && has_offered_claim()) is_elsewhere = false;
       if (owner != nullptr && owner != self_ && owner->shard_id == self_->shard_id) successor = owner;
     });
   }
-  // This node must not delete the keys of its successor's slots. Its replicas would delete them too, and one of them
-  // may have to replace the successor. A node that still has slots follows once it knows where those went.
+  // If a node of our shard has replaced us and owns arriving slots, keep their keys and follow that successor. Our
+  // replicas would repeat a deletion, and one of them may have to replace the successor. If this node still has slots,
+  // it follows only once it knows their new owner.
   if (successor != nullptr && !self_->owns_slots()) {
     roles_->follow(*successor, "it took our place, with the slots that were arriving");
     return end_arrival(arrival().slots);

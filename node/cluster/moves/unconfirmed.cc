@@ -1,5 +1,5 @@
-// The switch of release 0.1.0, which is used only beside a node that knows no claims. The target takes the slots
-// without asking the voters, so a failover at that moment can lose writes.
+// Moves slots as release 0.1.0 did. This is used only if a voter or a node of the two shards is too old to know claims.
+// The target takes the slots without asking the voters, so a failover at that moment can lose writes.
 #include <fmt/core.h>
 
 #include "node/cluster/files/state_files.h"
@@ -12,7 +12,8 @@
 namespace guccho::cluster {
 namespace {
 
-// A replica that has not confirmed the new slots by then counts as unable to take over.
+// A reply waits at most this long for the replicas to confirm the new slots. A slower replica is assumed to be unable
+// to take over.
 constexpr Millis kReplicaPatience{1000};
 
 }  // namespace
@@ -24,7 +25,8 @@ Answer SlotMoves::handle(const request::ReceiveSlots& r) {
   }
   if (const auto source = prepare_import(r.slots, r.from); !source) return std::unexpected(source.error());
   receiving_ = {r.slots, r.from};
-  // Only a step of this node can complete this switch. So after a crash, the keys here are mere copies.
+  // Mark the arriving keys as safe to delete after a crash. The move cannot complete without this node, so until then
+  // the source still has the keys.
   leftovers_->note_ended_move(r.slots);
   files_->save_now();
   tell_replicas();
@@ -38,7 +40,7 @@ Answer SlotMoves::handle(const request::ClaimReceived& r) {
   missing -= receiving_.slots;
   if (receiving_.peer != r.from || !missing.empty())
     return refuse(Refusal::Kind::kSlotNotMoving, "ERR These slots are not being received");
-  // A replica with newer data may have replaced the source.
+  // Check that the source still owns the slots: a replica with newer data may have replaced it.
   if (const auto slot = slots_->first_not_of(*source, r.slots))
     return refuse(Refusal::Kind::kWrongOwner,
                   fmt::format("ERR {} does not own slot {} any more", r.from.view(), slot->value));
@@ -66,12 +68,13 @@ Answer SlotMoves::handle(const request::GiveSlots& r) {
   leaving_ = {};
   leftovers_->note_ended_move(r.slots);
   tell_replicas();
-  files_->save_soon();  // The new owner has the change on its disk.
+  files_->save_soon();  // This write can wait, because the new owner has saved the change.
   if (had_slots) follow_if_emptied(**target);
   return publish_change();
 }
 
-// The target has failed, and may have taken the slots first. The new epoch outweighs its claim if it returns.
+// Keeps the slots on the source after the target has failed. The target may have taken the slots first, so the source
+// takes a greater epoch, which wins if the target returns.
 Answer SlotMoves::handle(const request::KeepSlots& r) {
   if (self_->is_replica()) return refuse(Refusal::Kind::kWrongRole, "ERR This node is a replica");
   if (const auto slot = slots_->first_not_of(self_, r.slots))
@@ -82,7 +85,8 @@ Answer SlotMoves::handle(const request::KeepSlots& r) {
   return publish_change();
 }
 
-// A replica that took over without knowing the change would leave new slots without an owner, or take back old ones.
+// Without this delay, a replica could take over before it knows of the move. It would then leave the received slots
+// without an owner, or take back the slots that were given away.
 void SlotMoves::answer_when_known(RequestId request, std::string text) {
   for (const Node* replica : self_->replicas) misses_our_slots_[*replica] = true;
   gossip_->ping_replicas();

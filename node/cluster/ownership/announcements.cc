@@ -1,4 +1,4 @@
-// Takes in what peers say about the owners of slots, and acts when this node's shard loses slots.
+// Applies the slot owners that peers announce, and reacts when this node's shard loses slots.
 #include <fmt/core.h>
 
 #include "node/cluster/copy/local_copy.h"
@@ -14,11 +14,12 @@
 namespace guccho::cluster {
 namespace {
 
-// By then, every node that claims the slot has been heard several times.
+// An unclaimed slot keeps its owner at least this long. In that time, any node that claims it is heard several times.
 constexpr Millis kUnassignedAfter{5000};
 
-// A candidate's heartbeat can be read after the news of its win, and would then take its slots away again. Such a
-// heartbeat has an older epoch than the win, or the same epoch and the flag `stands`.
+// True if the sender, now a primary, sent this heartbeat while it was still a replica. Applying the heartbeat would
+// take the winner's slots away again. Such a heartbeat has an older epoch than the win, or the win's epoch and the flag
+// `stands`.
 bool is_from_before_its_election(const Node& sender, const bus::Header& h) {
   return h.primary && sender.is_primary() &&
          h.current_epoch.value < sender.config_epoch.value + (h.own && h.own->stands ? 1 : 0);
@@ -26,7 +27,8 @@ bool is_from_before_its_election(const Node& sender, const bus::Header& h) {
 
 }  // namespace
 
-// A slot owner whose volume has returned from a snapshot may call itself a replica of its predecessor.
+// True if the sender owns slots but calls itself a replica of the primary that it replaced. This happens when the
+// sender's volume was restored from a snapshot taken before its election.
 bool SlotOwnership::has_forgotten_its_election(const Node& sender, const bus::Header& h) const {
   if (!h.primary || h.config_epoch > sender.config_epoch) return false;
   const Node* named = nodes_->find(*h.primary);
@@ -34,28 +36,31 @@ bool SlotOwnership::has_forgotten_its_election(const Node& sender, const bus::He
 }
 
 bool SlotOwnership::screen_heartbeat(const Node& sender, const bus::Header& h) {
-  // A sender with old files is told what it has forgotten. A late heartbeat only causes a needless UPDATE.
+  // If the sender seems to run on old files, tell it its own epoch and slots. If the heartbeat was merely late, that
+  // UPDATE does no harm.
   if (sender.owns_slots() && sender_version(h).knows_histories()) {
     const bool is_rolled_back = has_forgotten_its_election(sender, h);
     if (is_rolled_back || (!h.primary && h.config_epoch < sender.config_epoch)) send_update(sender, sender);
     if (is_rolled_back) return false;
   }
   if (is_from_before_its_election(sender, h)) return false;
-  // A replaced primary may be heard before its successor. Its header then has the successor's epoch and slots, and
-  // counts as an UPDATE. Otherwise the slots would have no owner in between.
+  // A replaced primary may reach us before its successor does. Its header then has the successor's epoch and slots, so
+  // apply the header as an UPDATE. Otherwise the slots would have no owner until we hear the successor.
   if (h.primary && sender.owns_slots() && h.slots != nullptr && h.config_epoch > sender.config_epoch)
     on_update({h.config_epoch, *h.primary, h.slots});
   return true;
 }
 
-// A primary's new epoch must not count without its slots, since it would lend weight to slots that it has given away.
+// Applies the header of a primary's message like an UPDATE, so that its epoch and its slots change together. With the
+// new epoch alone, the primary would seem to have a newer right to slots that it has given away.
 void SlotOwnership::on_other_message(const Node& sender, const bus::Header& h) {
   const bool is_primary = sender.is_primary() || ((h.flags & bus::kFlagPrimary) != 0 && h.slots != nullptr);
   if (is_primary && !h.primary && sender_version(h).knows_claims()) on_update({h.config_epoch, sender.id, h.slots});
 }
 
-// This is the rule for all announcements. A slot passes to a greater epoch than its owner's. An unclaimed slot also
-// passes to a greater epoch than the last one in which its owner claimed it, and after a node timeout to any epoch.
+// True if a primary that announces the slot in `epoch` gets it. An owned slot requires a greater epoch than its
+// owner's. For an unclaimed slot, it is enough to exceed the last epoch in which the owner listed the slot. Once the
+// slot has been unclaimed for a node timeout, any epoch is enough.
 bool SlotOwnership::may_take(Slot slot, ConfigEpoch epoch) const {
   if (owner(slot) == nullptr || owner(slot)->config_epoch < epoch) return true;
   const auto note = unclaimed_.find(slot.value);
@@ -73,12 +78,14 @@ SlotOwnership::Taken SlotOwnership::take(const Node& claimant, ConfigEpoch epoch
     if (before == self_ && cause != SlotMoves::Cause::kWholeMove) taken.from_self_without_move.insert(s);
     if (before == &self_->shard_primary()) {
       taken.from_shard.insert(s);
-      // After a move, the new owner's files have the change, and they outweigh this node's.
+      // Save an unexpected loss at once. After a move the write can wait: the new owner has saved the change, and its
+      // newer epoch overrides our files.
       if (cause == SlotMoves::Cause::kUnexpected) files_->save_now();
     } else if (before != nullptr) {
       taken.from_other_shards = true;
     }
-    // As a replica, the claimant has told its primary's epoch, which must not lend weight to a late claim of its own.
+    // Give a claimant without slots the epoch of this announcement. The epoch that we know may be its former primary's,
+    // which it reported as a replica, and which would make a late announcement look newer than it is.
     if (!claimant.owns_slots()) nodes_->set_config_epoch(claimant, epoch);
     set_owner(s, &claimant);
     if (epoch < compared_in_[claimant]) unclaimed_.emplace(s.value, Unclaimed{now(), epoch});  // The message is late.
@@ -101,7 +108,8 @@ void SlotOwnership::on_shard_lost_slots(const Node& claimant, ConfigEpoch epoch,
     return roles_->follow(*next, "it took over our slots with a newer epoch");
   }
   if (taken.from_self_without_move.empty()) return;
-  // A successor has probably given the other slots away. This node may have to replace it before the next sync.
+  // If the claimant is of our shard, it has replaced this node and has probably given our remaining slots away. Keep
+  // the keys, since this node may have to replace the claimant before the next sync.
   if (claimant.shard_id == self_->shard_id) return leftovers_->keep_as_spare(taken.from_self_without_move);
   leftovers_->drop_keys(taken.from_self_without_move);
 }
@@ -115,8 +123,9 @@ void SlotOwnership::rebind(const Node& claimant, ConfigEpoch epoch, const SlotSe
   on_shard_lost_slots(claimant, epoch, taken, taken.from_shard.size() == claimed.size());
 }
 
-// A slot that its owner leaves out has been given away, although this node has not heard to whom. Clients are still
-// sent to the old owner, as in Redis. But no UPDATE names that owner, since it would take the slot from the real one.
+// Marks the slots that `node` owns but no longer lists as unclaimed. The node gave them to an owner that we do not know
+// yet. Clients still go to the old owner, as in Redis. Our UPDATEs omit these slots, or they could take the slots from
+// the new owner.
 void SlotOwnership::note_unclaimed(const Node& node, ConfigEpoch epoch, const std::shared_ptr<const SlotSet>& claimed) {
   if (epoch != node.config_epoch) return;  // The message is late.
   const Unclaimed note{.since = now(), .claimed_in = std::exchange(compared_in_[node], epoch)};
@@ -150,7 +159,8 @@ void SlotOwnership::correct_old_claims(const Node& sender, const bus::Header& h)
   });
 }
 
-// Only a primary's list changes owners. A replica's list only shows whether the replica needs an UPDATE.
+// Compares the heartbeat's slots with the table. Only a primary's heartbeat changes owners. A replica's heartbeat only
+// shows whether the replica needs an UPDATE.
 void SlotOwnership::on_heartbeat(const Node& sender, const bus::Header& h) {
   const Node* primary = sender.is_primary() ? &sender : sender.primary;
   if (primary == nullptr) return;
@@ -158,7 +168,7 @@ void SlotOwnership::on_heartbeat(const Node& sender, const bus::Header& h) {
   const bool is_as_known = known == h.slots || (known != nullptr && h.slots != nullptr && *known == *h.slots);
   if (is_as_known) {
     if (primary == self_) moves_->note_replica_knows_slots(sender);
-    cache_[*primary].slots = h.slots;  // The next heartbeat then compares two equal pointers.
+    cache_[*primary].slots = h.slots;  // Share the set, so that the next comparison needs only the pointers.
   } else if (h.slots != nullptr) {
     if (sender.is_primary()) rebind(sender, h.config_epoch, *h.slots);
     if (sender.slot_count == h.slots->size() && owns_all(sender, *h.slots)) cache_[sender].slots = h.slots;
@@ -179,7 +189,8 @@ void SlotOwnership::on_update(const bus::UpdateBody& body) {
   if (node == nullptr || node->config_epoch >= body.config_epoch) return;
   if (node == self_) {
     if (self_->is_replica()) return recovery_->resume_forgotten_role(body);
-    // The source of a move may tell the target of the decision before the voters do.
+    // A peer knows a newer epoch of this primary. During an incoming move, that means that the claim was decided: the
+    // source may report this before the voters do. Otherwise our files are outdated.
     return moves_->is_arriving() ? moves_->on_own_slots(body) : recovery_->resume_forgotten_slots(body);
   }
   if (node->is_replica()) nodes_->make_primary(*node);
@@ -195,8 +206,8 @@ void SlotOwnership::learn_owners(const bus::Ledger& ledger) {
   acceptor_->learn_in_sync_sets(ledger);
 }
 
-// The former owner of a slot that nobody claims would redirect clients, perhaps in a circle. But a silent primary may
-// claim the slot, so nothing changes until all primaries answer.
+// Removes the owner of each slot that has been unclaimed for too long, since that node would redirect clients, perhaps
+// in a circle. Does nothing while any primary is silent, because the silent primary may be the new owner.
 void SlotOwnership::release_unclaimed() {
   const Micros limit = std::max(kUnassignedAfter, 2 * config_.node_timeout);
   if (!has_unclaimed_for(limit) || has_silent_primary()) return;

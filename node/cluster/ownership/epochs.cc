@@ -21,10 +21,11 @@ constexpr Millis kEpochRound{1000};
 void SlotOwnership::observe_epochs(const Node& sender, const bus::Header& h) {
   if (h.current_epoch > acceptor_->current_epoch()) {
     acceptor_->observe_epoch(h.current_epoch);
-    files_->save_later();  // Only a vote or a request for votes depends on it, and those save it.
+    files_->save_later();  // No hurry: this node saves the epoch anyway before it votes or asks for votes.
     step_->changed(Urgency::kTick);
   }
-  // A replaced primary tells its successor's epoch, which must not lend weight to the slots that it still has here.
+  // Adopt the sender's epoch, unless the sender says that it is a replica while our table still gives it slots. The
+  // epoch is then its successor's, and would make the sender's outdated slots look current.
   if (h.config_epoch > sender.config_epoch && !(h.primary && sender.owns_slots())) {
     nodes_->set_config_epoch(sender, h.config_epoch);
     files_->note_news();
@@ -89,7 +90,8 @@ bus::Claim SlotOwnership::claim_for_epoch(ConfigEpoch epoch) const {
           .kept = of(*self_)->ranges()};
 }
 
-// If a replica was elected without this node's knowledge, a new epoch would depose that replica and lose its writes.
+// True if this primary must ask the voters before it takes a new epoch. One of its replicas may have been elected
+// without its knowledge, and a new epoch would depose that replica and lose its writes.
 bool SlotOwnership::needs_votes_for_epoch() const {
   const bool may_be_replaced = availability_->started_as_primary() || !nodes_->shard_peers(*self_).empty() ||
                                nodes_->successor_of(*self_) != nullptr;
@@ -102,19 +104,21 @@ void SlotOwnership::end_collision(ConfigEpoch epoch) {
   step_->log(LogLevel::kVerbose, fmt::format("configEpoch collision with another node: ours is {} now", epoch.value));
 }
 
-// Two primaries with one epoch could both claim a slot, and neither would win. The one with the smaller ID moves on.
+// Gets this primary a new epoch if the sender has an equal epoch and a greater ID. With equal epochs, both primaries
+// could claim a slot and neither would win.
 void SlotOwnership::resolve_collision(const Node& sender, ConfigEpoch epoch) {
   if (!sender.is_primary() || !self_->is_primary() || epoch != self_->config_epoch) return;
   if (sender.id <= self_->id || !files_->can_save() || moves_->has_open_claim()) return;
   if (needs_votes_for_epoch()) return ask_for_epoch();
-  // All new nodes have epoch 0. In a large cluster they take random epochs, or they would collide again and again.
+  // In a large cluster, a node without slots skips a random number of epochs. All new nodes start with epoch 0, and
+  // would otherwise collide again and again.
   const uint64_t spread = gossip_->is_flat() && !self_->owns_slots() ? step_->rng.below(4 * nodes_->size()) : 0;
   end_collision(ConfigEpoch(acceptor_->current_epoch().value + 1 + spread));
 }
 
 void SlotOwnership::ask_for_epoch() {
   if (epoch_round_ && now() < epoch_round_->ask_at()) return;
-  // Several primaries with one epoch ask for different ones.
+  // Skip one epoch for each colliding primary with a smaller ID, so that each primary asks for a different epoch.
   const auto ahead = std::ranges::count_if(*nodes_, [&](const Node* n) {
     return n->is_primary() && n->config_epoch == self_->config_epoch && n->id < self_->id;
   });

@@ -1,5 +1,5 @@
-// The changes of owners that this node makes itself. The checks and texts of the commands are those of
-// redis-server 7.0.
+// Makes the changes of slot owners that start on this node. The commands have the checks and error texts of
+// redis-server 7.0, except that a replica refuses ADDSLOTS.
 #include <fmt/core.h>
 
 #include "node/cluster/copy/local_copy.h"
@@ -9,7 +9,7 @@
 
 namespace guccho::cluster {
 
-// The old primary has given its unclaimed slots away, so they are left out.
+// Leaves out the old primary's unclaimed slots, because the old primary has given those away.
 void SlotOwnership::inherit_from(const Node& old_primary) {
   if (const auto slots = claimed_by(old_primary)) slots->for_each([&](Slot s) { set_owner(s, self_); });
 }
@@ -21,7 +21,8 @@ void SlotOwnership::receive(const SlotSet& slots, ConfigEpoch epoch) {
   take_epoch(epoch);
 }
 
-// This node has given its other slots away since. Claiming them in the newer epoch would take them from their owner.
+// Also gives up our slots that `told` does not list. This node gave them away after its files were written, and
+// claiming them in the newer epoch would take them from their new owner.
 void SlotOwnership::resume(const bus::UpdateBody& told) {
   receive(*told.slots, told.config_epoch);
   SlotSet::where([&](Slot s) { return owner(s) == self_ && !told.slots->contains(s); }).for_each([&](Slot s) {
@@ -45,7 +46,8 @@ void SlotOwnership::unassign_all(const Node& node) {
 Answer SlotOwnership::handle(const request::AddSlots& r) {
   if (const auto busy = first_not_of(nullptr, r.slots))
     return refuse(Refusal::Kind::kWrongOwner, fmt::format("ERR Slot {} is already busy", busy->value));
-  // Redis allows this. Here the replica would take writes, which its next sync would delete.
+  // Refuse on a replica, although Redis allows it. The replica would accept writes, and its next sync would delete
+  // them.
   if (self_->is_replica()) return refuse(Refusal::Kind::kWrongRole, "ERR Please use ADDSLOTS only with masters.");
   assign_without_vote(r.slots, *self_);
   moves_->on_slots_added(r.slots);

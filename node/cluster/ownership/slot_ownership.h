@@ -1,12 +1,13 @@
 // Knows the owner of each slot, and is the only class that changes it. docs/internals/slot-ownership.md has the design.
 //
 // States:    a slot is unassigned, owned, or *unclaimed*: its owner's heartbeats no longer list it. Each primary has a
-//            config epoch, and of two primaries that list one slot, the one with the greater epoch owns it.
+//            config epoch. If two primaries list one slot, the primary with the greater epoch owns it.
 // Messages:  each header lists the slots of the sender's shard. UPDATE and ledgers name other owners. AskEpoch and
-//            Granted give a primary a new epoch when two have the same one.
-// Saved:     nodes.conf has the owners and their epochs. This node's own slots and epoch are on disk before it tells
-// them. Waits:     an unclaimed slot becomes unassigned after 5 s or two node timeouts, but only while all primaries
-// answer.
+//            Granted give a primary a new epoch when two primaries have equal epochs.
+// Saved:     nodes.conf has the owners and their epochs. This node saves its own slots and epoch before it announces
+//            them.
+// Waits:     an unclaimed slot becomes unassigned after 5 s or two node timeouts, whichever is longer. That happens
+//            only while all primaries answer.
 #pragma once
 
 #include <algorithm>
@@ -32,21 +33,22 @@ class SlotOwnership : Context {
   // --- the table (table.cc) ---
   const Node* owner(Slot slot) const { return owners_[slot.value]; }
   uint16_t assigned() const { return assigned_; }
-  // Returns the first of the slots that has another owner. Null stands for no owner.
+  // Returns the first of `slots` that `node` does not own. If `node` is null, returns the first slot that has an owner.
   std::optional<Slot> first_not_of(const Node* node, const SlotSet& slots) const;
   bool owns_all(const Node& node, const SlotSet& slots) const { return !first_not_of(&node, slots); }
-  // Returns null for a node without slots.
+  // Returns the node's slots, or null if it has none.
   std::shared_ptr<const SlotSet> of(const Node& node) const;
-  // The same without the unclaimed slots, which nobody may announce in the node's name.
+  // Returns the node's slots except the unclaimed ones, which must not be announced as that node's. Null if it owns
+  // none.
   std::shared_ptr<const SlotSet> claimed_by(const Node& node) const;
   // Returns the node's slots as nodes.conf lists them.
   std::string_view text_of(const Node& node) const;
   bool is_unclaimed(Slot slot) const { return unclaimed_.contains(slot.value); }
   bool has_unclaimed_for(Micros time) const;
-  // Returns true if some of the slots has an owner that claims it in this epoch or a later one.
+  // True if at least one of the slots has an owner that claims it in `epoch` or a later epoch.
   bool has_newer_owner(const SlotSet& slots, ConfigEpoch epoch) const;
   bool has_silent_primary() const;
-  // Returns the time of the last change of an owner, or of this node's start.
+  // Returns when any slot last changed its owner, or when this node started if that is later.
   Instant changed_at() const { return changed_at_; }
   void restore(const PersistedData& stored);
   void note_start() { changed_at_ = now(); }
@@ -58,22 +60,23 @@ class SlotOwnership : Context {
   void on_heartbeat(const Node& sender, const bus::Header& h);
   void on_other_message(const Node& sender, const bus::Header& h);
   void on_update(const bus::UpdateBody& body);
-  // Also gives the ledger's in-sync sets to the acceptor.
+  // Applies each owner in the ledger like an UPDATE, and passes the ledger's in-sync sets to the acceptor.
   void learn_owners(const bus::Ledger& ledger);
   void release_unclaimed();
 
   // --- owners that this node changes itself (own_changes.cc) ---
-  // This replica was elected, or was ordered to take over.
+  // Takes the old primary's slots. Called when this replica was elected, or was ordered to take over.
   void inherit_from(const Node& old_primary);
-  // The voters have decided a move to this node.
+  // Takes the slots and the epoch of a decided move to this node. Skips slots that an owner claims in `epoch` or later.
   void receive(const SlotSet& slots, ConfigEpoch epoch);
-  // Peers know this node in a later epoch than its files do.
+  // Adopts the slots and the epoch that a peer lists for this node. Called when this node's files have an older epoch.
   void resume(const bus::UpdateBody& told);
-  // A lone node with keys is about to meet another one.
+  // Takes all slots. Called when a lone node with keys is about to meet another node.
   void take_all();
-  // No voter confirms this change: CLUSTER SETSLOT NODE, or a move beside an older node.
+  // Gives the slots to `node` without asking the voters: for ADDSLOTS, SETSLOT NODE, or a move that involves an older
+  // node.
   void assign_without_vote(const SlotSet& slots, const Node& node);
-  // The node has become a replica, or is forgotten.
+  // Leaves all slots of `node` without an owner, for example because it has become a replica or is forgotten.
   void unassign_all(const Node& node);
   void note_importing(Slot slot) { unclaimed_.erase(slot.value); }
   Answer handle(const request::AddSlots& r);
@@ -87,9 +90,10 @@ class SlotOwnership : Context {
   void take_won_epoch(ConfigEpoch epoch) { nodes_->set_config_epoch(*self_, std::max(self_->config_epoch, epoch)); }
   // Takes the greatest epoch without a vote. Returns false if this node had it already.
   bool bump_epoch();
-  // The same for a move beside an older node. With `lead`, it also outbids the next epoch that a peer may have taken.
+  // Makes this node's epoch the greatest without a vote, for a move that involves an older node. `lead` is the number
+  // of epochs to skip, because a peer may have taken them without our knowledge.
   void outbid_all(uint64_t lead);
-  // Returns the proposal that this primary keeps its slots in a new epoch.
+  // Returns a claim that asks the voters to give this primary `epoch`, with its slots unchanged.
   bus::Claim claim_for_epoch(ConfigEpoch epoch) const;
   void resolve_collision(const Node& sender, ConfigEpoch epoch);
   void on_epoch_request(const Node& sender, const bus::Claim& claim);
@@ -100,14 +104,14 @@ class SlotOwnership : Context {
  private:
   struct Unclaimed {
     Instant since;
-    ConfigEpoch claimed_in;  // The owner's later epochs do not count for this slot.
+    ConfigEpoch claimed_in;  // the last epoch in which the owner listed the slot
   };
   struct Cache {
     std::shared_ptr<const SlotSet> slots;
     std::string text;
     bool is_text_valid = false;
   };
-  // What one announcement has taken from other owners.
+  // Records which slots one announcement has taken from their previous owners.
   struct Taken {
     SlotSet from_shard;
     SlotSet from_self_without_move;
@@ -138,7 +142,7 @@ class SlotOwnership : Context {
   uint16_t assigned_ = 0;
   Instant changed_at_{};
   std::map<uint16_t, Unclaimed> unclaimed_;
-  PerNode<ConfigEpoch> compared_in_;  // the epoch of the node's newest list of slots that was compared with the table
+  PerNode<ConfigEpoch> compared_in_;  // the newest epoch in which we compared the node's slot list with the table
   mutable PerNode<Cache> cache_;
   std::optional<Round> epoch_round_;
 };

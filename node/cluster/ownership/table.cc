@@ -1,4 +1,4 @@
-// Keeps the table consistent with each node's count and bitmap of slots.
+// Stores the table of slot owners, and keeps each node's slot count and slot bitmap consistent with it.
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/ownership/slot_ownership.h"
@@ -50,8 +50,8 @@ std::shared_ptr<const SlotSet> SlotOwnership::claimed_by(const Node& node) const
   return claimed;
 }
 
-// The file has one epoch for all slots of a node. So it leaves out a slot that the node gave up in an earlier epoch,
-// which would outweigh the claim of its real owner after a restart.
+// Omits the slots that the node gave up in an earlier epoch. nodes.conf has one epoch for all slots of a node, so after
+// a restart the node's newer epoch would win such a slot back from its real owner.
 std::string_view SlotOwnership::text_of(const Node& node) const {
   SlotSet given_up;
   for (const auto& [slot, note] : unclaimed_) {
@@ -70,7 +70,8 @@ bool SlotOwnership::has_unclaimed_for(Micros time) const {
   return std::ranges::any_of(unclaimed_, [&](const auto& entry) { return now() - entry.second.since > time; });
 }
 
-// The source of a move may have a greater epoch by now, but it does not claim the moved slots any more.
+// True if the slot's owner claims it in `epoch` or later. An unclaimed slot does not count: the source of a move may
+// have a greater epoch by now, but it has given the slot away.
 bool SlotOwnership::has_newer_owner(Slot slot, ConfigEpoch epoch) const {
   return owner(slot) != nullptr && owner(slot)->config_epoch >= epoch && !is_unclaimed(slot);
 }

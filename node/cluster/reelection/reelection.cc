@@ -1,5 +1,6 @@
-// A voter that has re-elected the primary confirms no in-sync set and no claim of the silent candidate afterwards. A
-// voter that has already confirmed one knows the winner, and refuses the re-election.
+// A re-election is safe even if the failed candidate had won. After a voter has re-elected the primary, it confirms no
+// in-sync set and no claim of that candidate. A voter that has already confirmed such a set or claim knows that the
+// candidate won, and refuses the re-election.
 #include "node/cluster/reelection/reelection.h"
 
 #include <fmt/core.h>
@@ -29,7 +30,8 @@ bool Reelection::is_for_failed_rival(const bus::OpenVote& vote, const Node& prim
   return candidate != nullptr && candidate->failed() && acceptor_->is_against(vote, primary);
 }
 
-// A candidate that answers will tell its outcome itself.
+// True if a reachable candidate may have won against `primary`. No re-election is needed then, because the candidate
+// will report the outcome itself.
 bool Reelection::has_live_rival(const Node& primary) const {
   if (election_->awaits_votes() && self_->shard_id == primary.shard_id) return true;
   return std::ranges::any_of(acceptor_->votes(), [&](const bus::OpenVote& vote) {
@@ -47,9 +49,9 @@ bool Reelection::is_needed() const {
   return has_failed_rival && !has_live_rival(*self_) && !voters_->no_automatic_failover();
 }
 
-// The new epoch ends a move from or to this primary. So half of the voters must have voted without holding the move's
-// claim, which proves that the claim was never decided. This node counts too, since a successor would not hold it
-// either.
+// True if the votes prove that the claim of this primary's slot move was never decided. A win needs that proof, because
+// the new epoch cancels the move. The proof is that half of the voters have voted without holding the claim. This node
+// counts among them if it does not hold the claim, since its successor would not hold the claim either.
 bool Reelection::rules_out_claim(const Collecting& attempt) const {
   std::vector<NodeId> others(attempt.votes.accepted().begin(), attempt.votes.accepted().end());
   std::erase_if(others, [&](const NodeId& id) { return attempt.claim_holders.contains(id); });
@@ -67,7 +69,8 @@ void Reelection::stand() {
   state_ = Collecting{Round(*this, slots_->claim_for_epoch(ConfigEpoch(epoch.value)), now()), now()};
 }
 
-// Each attempt costs every voter a write. On slow disks, the elections of other shards need time in between.
+// Ends this attempt, and schedules the next one after a random pause that grows with the disk delay. Each attempt costs
+// every voter a disk write, and the elections of other shards need time in between.
 void Reelection::try_later(Millis least_pause) {
   state_ = Idle{now() + least_pause + step_->jitter(config_.node_timeout + 16 * files_->disk_delay())};
 }
@@ -107,7 +110,8 @@ void Reelection::review() {
 void Reelection::learn_of_failed_candidates(const bus::Ledger& ledger) {
   for (const bus::OpenVote& vote : ledger.votes) {
     if (!is_slot_owner(*self_) || !is_for_failed_rival(vote, *self_)) continue;
-    // A stored vote would keep this node from accepting the move's claim, which the other voters may still decide.
+    // During a move, keep the vote in memory only. Storing it in the acceptor would stop this node from accepting the
+    // move's claim, which the other voters may still decide.
     moves_->has_open_claim() ? void(rival_during_move_ = vote) : acceptor_->remember_vote(vote);
   }
 }

@@ -1,13 +1,13 @@
 // Ends the election of a candidate that got votes and then failed. docs/internals/elections.md has the design.
 //
-// Nobody knows whether that candidate won. Until that is settled, its primary can drop no in-sync replica, can move no
-// slot, and does not count as a voter. So the primary stands for its own slots in a later epoch.
+// No node knows whether that candidate won. Until that is settled, the candidate's primary can drop no in-sync replica,
+// can move no slot, and does not count as a voter. So the primary asks to be elected again, in a later epoch.
 //
 // States:    a primary goes Idle -> Collecting -> Idle.
 // Messages:  AskReelection, and the answers Reelected and EpochTaken. A voter's News tells the primary of an open vote.
-// Saved:     the acceptor saves the vote like any other one, and the winner saves its new epoch.
-// Waits:     Collecting ends with a majority, with a taken epoch, or when the candidate answers again. Beside a slot
-//            move it also ends at the election's deadline, so that the move gets its turn.
+// Saved:     the acceptor saves the vote like any other vote, and the winner saves its new epoch.
+// Waits:     Collecting ends when a majority has voted, the epoch is already taken, or the candidate answers again.
+//            During a slot move it also ends at the election's deadline, so that the voters can decide the move.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,4 @@
-// As in Redis, a primary that has lost its last working replica gets one from a primary that has several.
+// Moves a spare replica to an *orphan*, a primary that has lost its last working replica. Redis does the same.
 #include <fmt/core.h>
 
 #include "node/cluster/availability/availability.h"
@@ -10,7 +10,7 @@
 namespace guccho::cluster {
 namespace {
 
-// A failed replica may come back in this time.
+// Wait this long before moving to a primary without working replicas, since its failed replica may come back.
 constexpr Millis kMigrationDelay{5000};
 
 size_t working_replicas(const Node& primary) {

@@ -58,7 +58,7 @@ void Roles::follow(const Node& primary, const std::string& reason) {
   files_->save_state_file();
   files_->save_now();
   step_->emit(SetReplicaOf{primary.id, reason});
-  // The new primary must know at once who holds its data, in case it restarts without that data.
+  // Announce the change now. If our new primary restarts without its data, it must know that this replica has a copy.
   gossip_->broadcast_pong();
 }
 
@@ -67,8 +67,8 @@ void Roles::follow_primary_of_primary() {
   if (next != nullptr) follow(*next, "our primary became a replica itself");
 }
 
-// The peer's replicas have no known primary until they tell of a new one. This node keeps its own, since
-// follow_primary_of_primary() needs it.
+// Records that the peer has become a replica. The peer's own replicas then have no known primary until they announce
+// one. If this node is one of them, it keeps the peer as its primary, because follow_primary_of_primary() needs that.
 void Roles::demote_peer(const Node& peer) {
   slots_->unassign_all(peer);
   nodes_->make_replica(peer);

@@ -1,7 +1,8 @@
-// Changes this node's role once that is decided, and tells each protocol that the change concerns.
+// Changes this node's role once the change is decided, and informs each affected protocol.
 //
-// States:    a node is a primary, or a replica of a known or an unknown primary. NodeTable holds that for all nodes.
-// Messages:  each header has the sender's role. A change is announced to all peers at once.
+// States:    a node is a primary, or a replica of a known or an unknown primary. The `NodeTable` class stores the role
+//            of every node.
+// Messages:  each header has the sender's role. A node announces its new role to all peers immediately.
 // Saved:     nodes.conf has the new role before the runtime or a peer hears of it.
 // Waits:     a spare replica moves to a primary that has had no working replica for 5 s.
 #pragma once
@@ -19,10 +20,10 @@ class Roles : Context {
   using Context::Context;
 
   // --- changes (roles.cc) ---
-  // This replica becomes the primary, with its primary's slots.
+  // Makes this replica a primary, with the slots of its old primary.
   void take_over(const std::string& reason);
   void follow(const Node& primary, const std::string& reason);
-  // Does nothing unless this replica's primary has become a replica itself.
+  // If this replica's primary has itself become a replica, follows that node's primary.
   void follow_primary_of_primary();
   void on_heartbeat(const Node& sender, const bus::Header& h);
   Answer handle(const request::Replicate& r);
@@ -35,7 +36,7 @@ class Roles : Context {
  private:
   struct Orphan {
     Instant since{};
-    uint32_t replicas_gained = 0;  // Any new replica restarts the wait.
+    uint32_t replicas_gained = 0;  // the primary's count at `since`: each new replica restarts the wait
   };
 
   void end_failovers();

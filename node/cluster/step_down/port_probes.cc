@@ -1,6 +1,7 @@
 // Finds out whether a primary's client port is closed while its bus port answers.
 //
-// A probe only connects. The kernel answers that, so a primary that runs a long command keeps its role.
+// A probe only opens a connection, and sends no command. The kernel accepts the connection, so a primary that is busy
+// with a long command passes the probe and keeps its role.
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/step_down/step_down.h"
@@ -18,7 +19,8 @@ void StepDown::on_event(const PortFailed& e) {
     replica == self_ ? on_port_fails(note) : links_->send_note(*replica, note);
 }
 
-// The judges are asked only about a primary that says on the bus that it serves.
+// Asks the judges to probe our primary's client port, but only if the primary has recently said on the bus that it
+// serves.
 void StepDown::on_port_fails(const HealthNote& note) {
   const Node* primary = self_->primary;
   if (primary == nullptr || primary->id != note.about || !is_slot_owner(*primary) || !links_->is_reachable(*primary))
@@ -68,7 +70,7 @@ void StepDown::end_probe(const Probe& probe) {
     if (probe.to_primary.outcome == kOpen) links_->send_note(*asker, {HealthNote::Kind::kPortOpen, probe.primary});
     return;
   }
-  // A failover is of no use if the replica's port is closed too.
+  // Report the primary's port as closed only if the replica's port is open. Otherwise a failover would not help.
   if (probe.to_primary.outcome == kOpen || probe.to_replica.outcome != kOpen) return;
   const HealthNote note{HealthNote::Kind::kPortClosed, probe.primary};
   asker == self_ ? on_port_closed(*self_, note) : links_->send_note(*asker, note);

@@ -1,4 +1,4 @@
-// Decides when a replica asks for the role of a primary that cannot serve.
+// Decides when a replica begins a planned failover because its primary cannot serve.
 #include "node/cluster/step_down/step_down.h"
 
 #include "node/cluster/copy/local_copy.h"
@@ -12,12 +12,13 @@ namespace guccho::cluster {
 namespace {
 
 constexpr Millis kStepDownPause{30'000};
-// A replica must have run for this many node timeouts without a stall of its own.
+// To replace a stalling primary, a replica must itself have run without a stall for this many node timeouts.
 constexpr int kSteadyTime = 4;
 
 }  // namespace
 
-// A short failure of the files causes no failover.
+// Schedules this replica's takeover, later for a worse rank. If the primary cannot write its files, the replica waits
+// one more node timeout, so that a short disk failure causes no failover.
 void StepDown::plan(Cause cause) {
   if (plan_ || self_->primary == nullptr) return;
   const uint32_t timeouts = (cause == Cause::kFilesFail ? 1 : 0) + 2 * election_->own_rank();
@@ -36,7 +37,8 @@ bool StepDown::is_fit_to_take_over(Cause cause) const {
     case Cause::kFilesFail:
       return status.link_up && self_->primary->generation.files_fail;
     case Cause::kStalls:
-      // On an overloaded machine or disk, the two nodes would pass the role back and forth.
+      // Take over only if this replica has no slow disk and no recent stall. Otherwise two nodes on an overloaded
+      // machine or disk would pass the role back and forth.
       return status.link_up && files_->disk_delay() == Millis(0) &&
              now() >= failures_->resumed_at() + kSteadyTime * config_.node_timeout;
     case Cause::kPortClosed:
@@ -54,7 +56,8 @@ void StepDown::take_over(Cause cause) {
   pause_until_ = now() + kStepDownPause;
   if (cause == Cause::kStalls) step_->mark(Mark::kStallsRelieved);
   step_->log(LogLevel::kWarning, kByCause[std::to_underlying(cause)]);
-  // The replication link uses the closed port, so the primary's last writes may never arrive.
+  // If the port is closed, wait only briefly for the primary's last writes. Replication uses that port too, so the
+  // writes may never arrive.
   if (manual_failover_->handle(request::Failover()) && cause == Cause::kPortClosed)
     manual_failover_->limit_catch_up(now() + config_.node_timeout / 4);
 }

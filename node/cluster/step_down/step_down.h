@@ -1,14 +1,15 @@
 // Makes a primary step down if it answers on the bus but cannot serve. docs/internals/health.md has the design.
 //
 // A replica begins a planned failover by itself when its primary cannot write its data files, keeps stalling, or has a
-// closed client port. For the port, a majority of the judges must agree.
+// closed client port. A port counts as closed only if a majority of the *judges* agrees. The judges are the voters, or
+// in a small cluster the slot owners.
 //
-// States:    a replica has no plan, or has a Plan to take over at its turn. A judge holds one Probe for each replica
-//            that has asked it to try the ports.
+// States:    a replica has no plan, or has a Plan to take over when its turn comes. A judge holds one Probe for each
+//            replica that has asked it to try the ports.
 // Messages:  the health notes Stalls, PortFails, ProbePorts, PortClosed and PortOpen.
 // Saved:     nothing.
-// Waits:     siblings take turns, two node timeouts apart. A replica asks the same primary at most every 30 s. A probe
-//            ends after the node timeout, and at least 1.2 s.
+// Waits:     the replicas of a shard take turns, two node timeouts apart. A replica asks the same primary at most every
+//            30 s. A probe times out after the node timeout or 1.2 s, whichever is longer.
 #pragma once
 
 #include <optional>
@@ -52,7 +53,7 @@ class StepDown : Context {
   };
   struct Probe {
     NodeId primary;
-    NodeId replica;  // This is the primary again if it has asked about its own port.
+    NodeId replica;  // the node that asked; equals `primary` if the primary asked about its own port
     Instant until{};
     Attempt to_primary;
     Attempt to_replica;
