@@ -1,5 +1,5 @@
-// A node serves if it has its data, all slots have a working owner, and every election would need a voter that it
-// reaches.
+// A node serves if it has its data, all slots have a working owner, and every possible majority includes a voter that
+// this node reaches.
 #include "node/cluster/availability/availability.h"
 
 #include <fmt/core.h>
@@ -18,14 +18,14 @@ namespace guccho::cluster {
 namespace {
 
 constexpr Millis kWaitAfterStart{2000};  // as in Redis
-// Ordinary elections, moves and changes of the in-sync set end sooner.
+// INFO shows no wait shorter than this, since ordinary elections, moves and changes of the in-sync set end sooner.
 constexpr Millis kMinShownWait{2000};
 
 }  // namespace
 
 DownReason Availability::judge() {
   const Census& census = voters_->census();
-  // A new cluster has had no voters, so its primaries cannot have been replaced, and serve at once.
+  // Record when we were last in a minority. A new cluster without voters is exempt: no primary can have been replaced.
   if (!census.meets_every_majority && census.has_voters) minority_at_ = now();
   if (!copy_->is_loaded()) return DownReason::kLoading;
   if (incarnations_->is_duplicate()) return DownReason::kDuplicate;
@@ -37,7 +37,7 @@ DownReason Availability::judge() {
   return self_->is_primary() && !is_serving() && wait_for_news() ? DownReason::kRejoining : DownReason::kNone;
 }
 
-// A primary that was away may have been replaced. Returns true while the news of that may still be on its way.
+// Returns true while a restarted or reconnected primary must still wait to hear whether it has been replaced.
 bool Availability::wait_for_news() {
   if (nodes_->size() == 1) started_as_primary_ = false;
   const auto waits_until = [this](Instant until) {

@@ -1,12 +1,12 @@
 // Decides whether this node serves clients.
 //
-// States:    the node serves, or it is down for a DownReason. Apart from that, it is Present or Confirming. A primary
-// is
-//            Confirming after its process was suspended, since it may have been replaced meanwhile.
-// Messages:  each header says whether the sender serves. A Confirming primary pings the voters.
-// Saved:     nothing.
-// Waits:     a primary waits 2 s after its start, and a node timeout after a partition, for news of a successor.
-//            Confirming ends when every possible election needs a voter that has answered since the suspension.
+// States:    The node serves, or it is down for a DownReason. Independently, it is Present or Confirming.
+//            A primary is Confirming after its process was suspended, since it may have been replaced meanwhile.
+// Messages:  Each header says whether the sender serves. A Confirming primary pings the voters.
+// Saved:     Nothing.
+// Waits:     To hear of a successor, a primary waits 2 s after its start, and a node timeout (limited to 0.5 to 5 s)
+//            after a partition. Confirming lasts until every possible majority includes a voter that has answered
+//            since the suspension. After a long suspension or a new epoch, it also waits as after a partition.
 #pragma once
 
 #include <algorithm>
@@ -30,12 +30,12 @@ class Availability : Context {
   DownReason down_reason() const { return down_reason_; }
   // Returns the last time at which this process served slots.
   std::optional<Instant> served_until() const { return served_until_; }
-  // This process began as a slot owner, and has not been a replica since.
+  // True if this process began as a slot owner, and has not been a replica since.
   bool started_as_primary() const { return started_as_primary_; }
   // Returns the reason why this shard has not answered for a while, as INFO shows it.
   std::optional<std::string_view> shard_wait() const { return shown_wait_; }
   void start() { started_as_primary_ = is_slot_owner(*self_); }
-  // The voters have just agreed to this primary, so it need not wait for news of another one.
+  // Cancels the wait after a partition: the voters have just elected this node, so it has no successor to hear of.
   void on_promotion() { minority_at_.reset(); }
   void on_following() { started_as_primary_ = false; }
   void update();
@@ -56,7 +56,7 @@ class Availability : Context {
     uint64_t number = 0;
     Instant since{};
     CurrentEpoch epoch_before;
-    bool was_long = false;  // The others have had the time to replace this node.
+    bool was_long = false;  // The suspension was long enough for the peers to replace this node.
   };
   struct Peer {
     PingCounter pings;
@@ -80,7 +80,7 @@ class Availability : Context {
   std::variant<Present, Confirming> presence_;
   PerNode<Peer> peers_;
   StallMeter stalls_;
-  CurrentEpoch epoch_at_last_tick_;  // Only a tick that came in time counts.
+  CurrentEpoch epoch_at_last_tick_;  // the current epoch at the last tick that was not late
   std::optional<Instant> last_tick_;
 };
 

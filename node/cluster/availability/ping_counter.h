@@ -1,6 +1,6 @@
 // Tells whether a peer has answered a PING that was sent after a given moment.
 //
-// PONGs arrive in the order of their link's PINGs. So it is enough to count both.
+// On one link, PONGs arrive in the order of their PINGs. So it is enough to count the PINGs and the PONGs.
 #pragma once
 
 #include <algorithm>
@@ -12,9 +12,9 @@ class PingCounter {
  public:
   void note_ping() { ++sent_; }
   void note_pong() { answered_ = std::min(answered_ + 1, sent_); }
-  // Only the answer to the next PING, or to a later one, counts from now on.
+  // Makes has_answered() false until the next PING, or a later one, is answered.
   void ask_anew() { asked_ = sent_ + 1; }
-  // The old link's PINGs will never be answered.
+  // Stops expecting answers to the old link's PINGs, since none will come.
   void note_new_link() {
     if (!has_answered()) ask_anew();
     answered_ = sent_;

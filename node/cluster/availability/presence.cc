@@ -1,7 +1,7 @@
-// Clients' commands pile up in the sockets of a suspended process, which may have been replaced in the meantime. So the
-// runtime holds all replies back until the voters have answered a PING that was sent after the suspension.
+// While a primary's process is suspended, clients' commands pile up in its sockets, and another node may be elected. So
+// the runtime holds all replies back until the voters have answered a PING that was sent after the suspension.
 //
-// A voter that has elected another node tells a newer epoch in its answer, and corrects this node's claim to its slots.
+// A voter that has elected another node answers with a newer epoch, and tells this node who now owns its slots.
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/availability/availability.h"
 #include "node/cluster/gossip/gossip.h"
@@ -17,8 +17,8 @@ void Availability::on_pong(const Node& sender, const bus::Header& h) {
   peers_[sender].answered_epoch = h.current_epoch;
 }
 
-// The present epoch would be no measure, since a waiting PONG may have told of an election before the news of its
-// winner.
+// Remembers the epoch at each tick that is on time, so that we know the epoch from before a suspension. Reading it
+// after the suspension is too late: a queued PONG may have raised it before we hear who won the election.
 void Availability::note_tick() {
   const bool is_in_time = now() - std::exchange(last_tick_, now()).value_or(now()) <= config_.node_timeout / 2;
   if (is_in_time && !is_confirming_presence()) epoch_at_last_tick_ = acceptor_->current_epoch();
@@ -58,7 +58,7 @@ void Availability::review_presence() {
     has_newer_epoch |= peers_[*n].answered_epoch > absence->epoch_before;
   }
   if (!voters_->meets_every_majority(answered, steady)) return;
-  // An election may be under way, or its winner's announcement may be on its way here.
+  // After a newer epoch or a long suspension, wait longer: an election may be running, or its result may be in transit.
   const Instant until = absence->since + time_for_news();
   if ((has_newer_epoch || absence->was_long) && now() < until) return step_->wake_at(until);
   confirm_presence();

@@ -1,6 +1,7 @@
-// Measures whether a primary cannot serve for most of the time, because its process stands still again and again.
+// Detects a primary whose process is suspended so often that it cannot serve for most of the time.
 //
-// Each absence and each fence after it adds its time to a debt, and the time of service pays that debt back.
+// The meter keeps a debt. Time spent suspended, or fenced (holding replies) afterwards, adds to the debt. Time spent
+// serving reduces it.
 #pragma once
 
 #include <algorithm>
@@ -11,7 +12,7 @@ namespace guccho::cluster {
 
 class StallMeter {
  public:
-  // The process runs again after `duration`, and is fenced.
+  // Called when the process resumes after a suspension of `duration`. The node is then fenced until note_serving().
   void note_absence(Instant now, Millis duration, Millis node_timeout) {
     const Micros before = std::max<Micros>(now - duration - changed_at_, Micros(0));
     debt_ += is_fenced_ ? std::min<Micros>(before, node_timeout) : -std::min(before, debt_);
@@ -25,11 +26,11 @@ class StallMeter {
     changed_at_ = now;
     is_fenced_ = false;
   }
-  // One absence is never enough, however long it was.
+  // True if repeated suspensions have built up too much debt. One suspension is never enough, however long it was.
   bool is_excessive(Millis node_timeout) const { return absences_ > 1 && debt_ >= kExcessiveDebt * node_timeout; }
 
  private:
-  // In node timeouts.
+  // Both limits are in node timeouts.
   static constexpr int kExcessiveDebt = 2;
   static constexpr int kMostDebt = 4;
 

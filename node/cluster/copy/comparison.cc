@@ -1,6 +1,6 @@
-// Compares copies, and describes this one to the peers. An empty or partial copy must never pass for a whole one.
+// Compares copies, and describes this node's copy to peers. An empty or partial copy must never look complete.
 //
-// The timeline histories decide. Data generations, shard IDs and offsets decide only where a root is unknown.
+// Copies are compared by timeline history. Where a root is unknown, data generations, shard IDs and offsets are used.
 #include "node/timelines/comparison.h"
 
 #include "node/cluster/copy/local_copy.h"
@@ -12,7 +12,7 @@
 namespace guccho::cluster {
 namespace {
 
-// A node of another shard needs the history only to tell a candidate how far its primary got.
+// Nodes of other shards get only this many timelines. They need only tell a candidate how far its primary got.
 constexpr size_t kTimelinesForOtherShards = 2;
 
 }  // namespace
@@ -29,13 +29,14 @@ bool LocalCopy::holds_nothing_of(const Node& primary) const {
   if (held_.source.is_null()) return true;
   if (held_.source == primary.id) return false;
   if (held_.source == self_->id) return non_empty_.empty();
-  // The data came from a third node. It counts unless that node is known to be of another shard.
+  // The data came from a third node. Treat it as the primary's data, unless that node is known to be in another shard.
   const Node* source = nodes_->find(held_.source);
   if (source == nullptr || source->primary == &primary) return false;
   return !source->shard_id.is_null() && !primary.shard_id.is_null() && source->shard_id != primary.shard_id;
 }
 
-// A former primary without keys has nothing to offer until it has synced. Neither has a node with another root.
+// Offers nothing if this node is a former primary that has no keys and has not synced yet, or if its copy has another
+// root than the shard's.
 HeldData LocalCopy::offered_copy() const {
   const bool is_empty = self_->is_replica() && held_.source == self_->id && non_empty_.empty();
   const Origin origin = self_->primary != nullptr ? origin_of(history_, *self_->primary) : Origin::kUnknown;
@@ -55,8 +56,8 @@ bool LocalCopy::is_ahead(const Node& replica, const NodeId& primary, const Node&
   return replica.generation_heard && replica.generation.held_source == primary && rank_copies(replica, other) > 0;
 }
 
-// A primary that has returned stays flagged as failed for two node timeouts. Meanwhile it feeds this replica, or asks
-// it to take over.
+// A primary that has returned stays flagged as failed for two node timeouts. This replica should not replace it during
+// that time: the primary will either sync this replica or ask it to take over.
 bool LocalCopy::primary_is_back_with_more() const {
   const Node& primary = *self_->primary;
   const bool answers = links_->is_open(primary) && failures_->has_answered(primary) &&
@@ -67,7 +68,7 @@ bool LocalCopy::primary_is_back_with_more() const {
 
 bus::GenerationInfo LocalCopy::generation_info() const {
   const HeldData offered = offered_copy();
-  // The runtime may report that the link is up before it reports SyncedFrom.
+  // A link that is up without held data counts as receiving, since the runtime may report the link before SyncedFrom.
   const bool is_receiving = !is_loaded_ || replication_.full_sync || (replication_.link_up && held_.source.is_null());
   bus::GenerationInfo info{.generation = generation_,
                            .base = base_,

@@ -50,8 +50,8 @@ void LocalCopy::start() {
   files_->must_save_state_file();
 }
 
-// A replica takes its primary's shard ID. A primary that has lost the ID takes it back from a replica, so that it still
-// recognizes the data of its shard's earlier primaries.
+// Adopts the sender's shard ID if the sender is our primary. A primary that has lost its shard ID adopts the ID from a
+// replica, so that it still recognizes the data of the shard's earlier primaries.
 void LocalCopy::on_shard_id(const Node& sender) {
   const bool is_returned = sender.primary == self_ && std::exchange(has_made_up_shard_id_, false);
   if ((&sender != self_->primary && !is_returned) || self_->shard_id == sender.shard_id) return;
@@ -62,7 +62,7 @@ void LocalCopy::on_shard_id(const Node& sender) {
 void LocalCopy::on_generation(const Node& sender) {
   if (&sender != self_->primary || sender.generation.awaiting_takeover) return;
   note_primary_offset();
-  // The sync ended before this replica had heard the primary's generation.
+  // Fill in the generation if the sync ended before this replica had heard it from the primary.
   if (held_.source == sender.id && held_.generation.value == 0) hold({sender.id, sender.generation.generation});
 }
 
@@ -71,13 +71,14 @@ void LocalCopy::hold(const HeldData& data) {
   files_->save_state_file();
 }
 
-// Generations also grow with the wall clock, so a node that has lost its state file repeats no number.
+// Returns at least the wall clock's seconds, so that a node that has lost its state file never reuses a generation.
 DataGeneration LocalCopy::next_generation() const {
   const auto seconds = static_cast<uint64_t>(std::max<int64_t>(step_->wall.time_since_epoch().count() / 1000, 1));
   return DataGeneration(std::max(generation_.value + 1, seconds));
 }
 
-// An accepted loss stays accepted over a clean restart, since a replica may not have synced yet.
+// Begins the generation of this start. A clean restart keeps the mark of an accepted loss, since a replica may not have
+// synced yet.
 void LocalCopy::begin_generation(bool has_lost_data) {
   generation_ = next_generation();
   is_partial_ = false;
@@ -86,7 +87,7 @@ void LocalCopy::begin_generation(bool has_lost_data) {
   has_lost_data ? disown() : hold_own_data();
 }
 
-// This primary's data does not continue what it held before.
+// Records that this primary's data does not contain the data of its earlier generations.
 void LocalCopy::disown() {
   base_ = generation_;
   hold({});
@@ -102,7 +103,8 @@ void LocalCopy::serve_after_loss(DataLoss::Kind kind, bool is_accepted) {
   files_->must_save_state_file();
 }
 
-// Files that were too old to be served may become the shard's last copy, if the new primary loses its data too.
+// Keeps offering the old files as a partial copy after this node becomes a replica. They were too old to serve, but
+// they may become the shard's last copy if the new primary loses its data too.
 void LocalCopy::offer_old_files(const Node& new_primary) {
   if (non_empty_.empty() || leaves_emptied_shard(new_primary)) return;
   hold({.source = self_->id});
@@ -114,8 +116,9 @@ void LocalCopy::note_outdated(ConfigEpoch epoch) {
   files_->save_state_file();
 }
 
-// A move ends only after each replica of its target has stored the keys. So if a restarted replica hears of a move for
-// the first time, its volume has probably returned from a snapshot.
+// Marks the copy as outdated if this node has neither been linked to a primary nor served since its start. A move ends
+// only after each replica of its target has stored the keys. So if a restarted replica does not know of the move, its
+// volume was probably restored from a snapshot.
 void LocalCopy::note_gained_slots(ConfigEpoch epoch) {
   const bool has_run_with_shard = linked_until_ || availability_->served_until();
   if (!has_run_with_shard && !held_.source.is_null()) note_outdated(epoch);
@@ -125,7 +128,8 @@ void LocalCopy::end_outdated() {
   if (std::exchange(outdated_until_, std::nullopt)) files_->save_state_file();
 }
 
-// Redis logs no epochs, so a replica has also caught up when it has reached the offset that its primary last told.
+// Clears the outdated mark once the copy has reached the missed epoch. A Redis primary logs no epochs, so reaching the
+// offset that the primary last reported also clears the mark.
 void LocalCopy::review_outdated() {
   const Node* primary = self_->primary;
   if (!is_outdated() || primary == nullptr || !is_loaded_) return;
@@ -134,7 +138,7 @@ void LocalCopy::review_outdated() {
   if (has_caught_up || history_.epoch >= *outdated_until_) end_outdated();
 }
 
-// From now on this copy is the shard's data, whatever it lacks.
+// Makes this copy the shard's data, and records a loss if the copy may lack writes.
 void LocalCopy::on_promotion() {
   if (self_->primary != nullptr && self_->primary->owns_slots()) record_loss_by_promotion();
   inherit_root();
@@ -150,13 +154,14 @@ void LocalCopy::on_promotion() {
 bool LocalCopy::leaves_emptied_shard(const Node& primary) const {
   const Node& former = self_->shard_primary();
   if (former.owns_slots() || primary.shard_id == self_->shard_id) return false;
-  // Under a primary of Redis 7.0, each replica has a shard ID of its own, so the IDs prove nothing there.
+  // Trust the shard IDs only if ours equals our primary's. Under a Redis 7.0 primary, each replica has its own ID.
   if (former.shard_id == self_->shard_id && !has_made_up_shard_id_ && !primary.shard_id.is_null()) return true;
   const NodeId& ours = self_->primary_at_start;
   return !ours.is_null() && !primary.primary_at_start.is_null() && primary.primary_at_start != ours;
 }
 
-// A node that joins another shard takes that shard's ID. Its former data must not then pass for a copy of that shard.
+// Records that this node holds no data, if it joins another shard and has no keys or its old shard has lost all slots.
+// The node takes the new shard's ID, so its old copy could otherwise be mistaken for a copy of the new shard.
 void LocalCopy::forget_empty_copy(const Node& primary) {
   if (held_.source == primary.id || (!primary.shard_id.is_null() && primary.shard_id == self_->shard_id)) return;
   SlotSet kept = non_empty_;
@@ -168,7 +173,7 @@ void LocalCopy::forget_empty_copy(const Node& primary) {
 
 void LocalCopy::before_following(const Node& primary) {
   if (moves_->has_moved_shard_to(primary)) {
-    // A replica has no history during a full sync, and will then have its old primary's root.
+    // During a full sync this replica has no history. Release the old primary's root, which the sync will give it.
     released_root_ =
         replication_.full_sync && !history_.is_known() ? root_of(self_->shard_primary()).name : history_.root;
   }
@@ -176,7 +181,7 @@ void LocalCopy::before_following(const Node& primary) {
   if (self_->primary == &primary) return;
   primary_reached_ = ReplOffset();
   forget_witnesses();
-  // The runtime's last report was about the link to the old primary.
+  // Treat the link as down, since the runtime's last report was about the link to the old primary.
   if (std::exchange(replication_.link_up, false)) replication_.down_since = now();
 }
 
@@ -191,7 +196,7 @@ void LocalCopy::on_detach() {
   hold_own_data();
 }
 
-// The generation goes on counting, since the node may keep its ID.
+// Does not reset `generation_`: the node may keep its ID, and must not reuse a generation.
 void LocalCopy::reset() {
   base_ = DataGeneration();
   is_loss_accepted_ = false;

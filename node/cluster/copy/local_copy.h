@@ -1,11 +1,11 @@
 // Knows which data this node holds, and how good that copy is. docs/internals/timelines.md has the design.
 //
-// States:    the copy is loading or loaded. A replica's copy is *partial* if it came from files and has not synced
-//            since. A copy is *outdated* if the shard is known to have writes that it lacks.
-// Messages:  each heartbeat has the copy's timeline history, its data generation, and the *root* that names the data
-//            which the shard should hold. A vote tells what the voter last heard from the failed primary.
-// Saved:     the state file has the generation, whose data is held, the roots, the outdated mark and the last loss.
-// Waits:     a copy stays outdated until it has caught up with its primary, or until this node serves it.
+// States:    The copy is loading or loaded. A replica's copy is *partial* if it was loaded from files and has not
+//            synced since. A copy is *outdated* if the shard is known to have writes that the copy lacks.
+// Messages:  Each heartbeat carries the copy's timeline history, its data generation, and the shard's *root* (the
+//            timeline on which the shard's data began). A vote says what the voter last heard from the failed primary.
+// Saved:     The state file has the generation, the data's source, the roots, the outdated mark and the last loss.
+// Waits:     A copy stays outdated until it has caught up with its primary, or until this node serves it.
 #pragma once
 
 #include <compare>
@@ -18,7 +18,7 @@
 
 namespace guccho::cluster {
 
-// Says whether a copy has the root that a shard should have.
+// Whether a copy has the shard's root, has another root, or cannot be judged because a root is unknown.
 enum class Origin : uint8_t { kShard, kForeign, kUnknown };
 
 class LocalCopy : Context {
@@ -47,7 +47,7 @@ class LocalCopy : Context {
   // --- whose data this is (identity.cc) ---
   const HeldData& held() const { return held_; }
   bool has_generation() const { return generation_.value != 0; }
-  // The state file was lost, and with it the shard's ID, which the replicas still know.
+  // True if this slot owner made up a shard ID because its state file was lost. Its replicas still know the real ID.
   bool has_made_up_shard_id() const { return has_made_up_shard_id_; }
   bool is_outdated() const { return outdated_until_.has_value(); }
   void restore(const PersistedData& stored);
@@ -56,17 +56,17 @@ class LocalCopy : Context {
   void start();
   void on_shard_id(const Node& sender);
   void on_generation(const Node& sender);
-  // The shard has reached this epoch, and has writes that this copy lacks.
+  // Marks this copy as outdated: the shard has reached `epoch`, and has writes that the copy lacks.
   void note_outdated(ConfigEpoch epoch);
-  // This node's primary has got slots from another shard in this epoch.
+  // Called when this node's primary has received slots from another shard in `epoch`.
   void note_gained_slots(ConfigEpoch epoch);
   void review_outdated();
-  // Recovery calls these four for a primary.
+  // The `Recovery` class calls these four functions on a primary.
   void begin_generation(bool has_lost_data);
   void disown();
   void serve_after_loss(DataLoss::Kind kind, bool is_accepted);
   void offer_old_files(const Node& new_primary);
-  // Roles calls these five.
+  // The `Roles` class calls these five functions when this node's role changes.
   void on_promotion();
   void before_following(const Node& primary);
   void on_demotion();
@@ -78,11 +78,11 @@ class LocalCopy : Context {
   bool holds_nothing_of(const Node& primary) const;
   // Returns the data that this node offers to its peers.
   HeldData offered_copy() const;
-  // Greater means that the first node has the better copy. Either node may be this one.
+  // Returns `greater` if `first` has the better copy. Either argument may be this node.
   std::partial_ordering rank_copies(const Node& first, const Node& second) const;
   // Returns true if `replica` has synced with `primary`, and has a better copy than `other`.
   bool is_ahead(const Node& replica, const NodeId& primary, const Node& other) const;
-  // The primary answers on the bus, and may hold writes that this replica lacks.
+  // True if this replica's primary answers on the bus again, and may hold writes that this replica lacks.
   bool primary_is_back_with_more() const;
   bus::GenerationInfo generation_info() const;
   bus::HistoryInfo history_info_for(const Node& receiver) const;
@@ -92,10 +92,11 @@ class LocalCopy : Context {
   // --- the roots of the shards (roots.cc) ---
   const bus::ShardRoot& root_of(const Node& primary) const { return roots_[primary]; }
   void on_history(const Node& sender, const bus::HistoryInfo& info);
-  // This replica becomes its shard's primary.
+  // Takes over the primary's root. Called when this replica becomes its shard's primary.
   void inherit_root();
   void forget_root(const Node& former_primary) { roots_[former_primary] = {}; }
-  // This replica leaves a healthy primary, so the next full sync need not set its copy aside.
+  // Called when this replica leaves its primary. If that primary is healthy, it still has the data, so the next full
+  // sync need not set this copy aside.
   void release_redundant_copy();
   void review_root();
 
@@ -106,7 +107,7 @@ class LocalCopy : Context {
   void forget_witnesses() { sightings_.clear(); }
 
  private:
-  // The history that some node has heard from this replica's primary.
+  // A history that this replica's primary reported to some node, and the time of that report.
   struct Sighting {
     TimelineHistory history;
     Instant at{};
@@ -139,7 +140,7 @@ class LocalCopy : Context {
   Fitness fitness_;
   std::optional<Instant> linked_until_;
 
-  // generation.h explains the first four.
+  // A primary's data contains its generations from `base_` to `generation_` (generation.h).
   DataGeneration generation_;
   DataGeneration base_;
   bool is_loss_accepted_ = false;
@@ -152,7 +153,7 @@ class LocalCopy : Context {
   TimelineName released_root_;
 
   DataLoss loss_;
-  ReplOffset primary_reached_;  // the greatest offset that a primary without a history told while the link was down
+  ReplOffset primary_reached_;  // the highest offset that a primary with no history reported while unlinked
   std::vector<Sighting> sightings_;
 };
 

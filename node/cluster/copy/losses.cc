@@ -1,8 +1,9 @@
 // A node that begins to serve less than its shard held records the loss, and the operator reports it as DataLost.
 //
-// With `acknowledge primary`, a replica that was linked until its primary failed may lack the last writes without an
-// alarm. Each vote tells how far the primary had got when the voter last heard it. If the winner lacks those writes and
-// its link was already silent then, it was cut off, and that is a loss.
+// With `acknowledge primary`, a replica that stayed linked until its primary failed may lack the last writes, and no
+// loss is reported. A replica that was cut off earlier does report a loss. To tell the two cases apart, each vote says
+// how far the primary had got when the voter last heard from it. The winner was cut off if it lacks those writes and
+// its link was already silent at that time.
 #include <fmt/core.h>
 
 #include "node/cluster/copy/local_copy.h"
@@ -16,7 +17,7 @@ namespace {
 
 // A heartbeat that arrives this soon after the replication link broke may have been sent before the break.
 constexpr Millis kHeartbeatInFlight{500};
-// While the link is up, the runtime's last report of it may be this old.
+// While the replication link is up, the runtime's last report about the link may be this old.
 constexpr Millis kOldestReport{300};
 
 }  // namespace
@@ -35,7 +36,7 @@ void LocalCopy::note_primary_offset() {
 int64_t LocalCopy::bytes_missed_while_cut_off(const Sighting& sighting) const {
   const int64_t missed = timelines::bytes_only_in(sighting.history, history_);
   if (missed == 0) return 0;
-  // Each process logs on a timeline of its own. A replica without that timeline has followed another process.
+  // Each process logs on its own timeline. If we lack that timeline, we never followed the process that was sighted.
   if (std::ranges::count(history_.timelines, sighting.history.timelines.back().name, &timelines::Timeline::name) == 0)
     return missed;
   if (linked_until_ > sighting.at - kHeartbeatInFlight) return 0;
@@ -43,7 +44,8 @@ int64_t LocalCopy::bytes_missed_while_cut_off(const Sighting& sighting) const {
   return replication_.link_up && was_heard_here && now() - sighting.at < kOldestReport ? 0 : missed;
 }
 
-// A running sibling is left out, since its heartbeat may only be newer than this node's last report of its own offset.
+// Returns how many bytes of writes a stopped sibling has that this replica lacks. A running sibling counts as 0: it may
+// seem ahead only because its heartbeat is newer than the last report of our own offset.
 int64_t LocalCopy::bytes_only_in_stopped_sibling(const Node& sibling) const {
   const bool has_stopped = sibling.has(kUnreachable) || sibling.generation.held_partial;
   if (&sibling == self_ || !has_stopped || sibling.told.is_loading || !is_ahead(sibling, self_->primary->id, *self_))
@@ -65,7 +67,7 @@ int64_t LocalCopy::missed_bytes() const {
 
 bool LocalCopy::may_lack_last_writes() const {
   const Node& primary = *self_->primary;
-  // A partial copy is known to be whole only if it has all that the primary's complete files have.
+  // A partial copy may lack writes, unless the primary has complete files and this copy has every write in them.
   const bool has_its_files = primary.told.has_complete_files &&
                              timelines::compare(history_, primary.told.copy).has_common_past() &&
                              timelines::bytes_only_in(primary.told.copy, history_) == 0;
@@ -77,7 +79,7 @@ bool LocalCopy::may_lack_last_writes() const {
 void LocalCopy::record_loss_by_promotion() {
   const Node& primary = *self_->primary;
   if (in_sync_->is_in_sync() && !replication_.diverged && !is_outdated()) return;
-  // A former primary without keys has lost nothing if its new shard has no keys either.
+  // A former primary without keys has lost data only if its new shard has writes, under another root than ours.
   const bool is_foreign =
       origin_of(history_, primary) == Origin::kForeign && primary.told.copy.last_write > ReplOffset();
   if ((held_.source != self_->id || is_foreign) && holds_nothing_of(primary) && !replication_.link_up) {

@@ -1,4 +1,4 @@
-// Takes in what the runtime reports about the data.
+// Handles the runtime's reports about the data.
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
@@ -16,11 +16,12 @@ void LocalCopy::on_event(const DatasetLoaded& e) {
   replication_.offset = e.offset;
   step_->changed(Urgency::kNow);
   if (self_->is_primary()) return;
-  // The primary may have gone on without this replica, whatever its files say.
+  // A replica's files always count as partial, since the primary may have taken more writes in the meantime.
   is_partial_ = e.outcome != DatasetLoaded::Outcome::kNothing;
   if (!is_partial_ && held_ != HeldData()) hold({});
   if (self_->primary == nullptr) return;
-  // The process may have ended before it saved whose data it held. Files without keys may be older than the first sync.
+  // The files have keys but no recorded source (we stopped before saving it): assume our primary. Do not assume so for
+  // empty files, which may predate the first sync.
   if (is_partial_ && !e.non_empty.empty() && held_.source.is_null()) hold({.source = self_->primary->id});
   step_->emit(SetReplicaOf{.primary = self_->primary->id, .reason = "as before the restart"});
   if (self_->primary->version.knows_histories()) gossip_->send_ping(*self_->primary);
@@ -38,7 +39,8 @@ void LocalCopy::on_event(const ReplicationStatus& e) {
   replication_ = e;
 }
 
-// Files count as complete only for the generation that they name.
+// Begins a new generation, because the files will lack the next writes. Files count as complete only for the generation
+// that they name, so a restart will not trust them.
 void LocalCopy::on_event(const FilesEnded&) {
   if (!is_loaded_ || !self_->is_primary() || held_.source != self_->id) return;
   generation_ = next_generation();
@@ -48,7 +50,7 @@ void LocalCopy::on_event(const FilesEnded&) {
 
 void LocalCopy::on_event(const SyncedFrom& e) {
   const Node* primary = nodes_->find(e.primary);
-  // A node that was promoted during the sync holds its own data by now.
+  // Ignore the sync if this node was promoted in the meantime, since it now holds its own data.
   if (primary == nullptr || self_->is_primary()) return;
   is_partial_ = false;
   primary_reached_ = ReplOffset();
@@ -61,7 +63,8 @@ void LocalCopy::on_event(const SyncedFrom& e) {
       step_->changed(Urgency::kTick);
     }
   }
-  // A primary that awaits a takeover feeds nobody, so this data is from one of its earlier starts.
+  // Leave the generation unknown if the primary now awaits a takeover. Such a primary syncs no replica, so this data
+  // came from one of its earlier starts.
   const bool is_named = primary->generation_heard && !primary->generation.awaiting_takeover;
   const HeldData synced{e.primary, is_named ? primary->generation.generation : DataGeneration()};
   if (synced == held_) return;

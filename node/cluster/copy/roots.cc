@@ -1,5 +1,6 @@
-// A serving primary announces its root, and its replicas and the voters store it. Each heartbeat also tells the
-// receiver the root of its own shard, so a node that has lost its files learns that root from any peer.
+// Tracks each shard's root: the timeline on which the shard's data began. A serving primary announces its root, and its
+// replicas and the voters store it. Each heartbeat also carries the root of the receiver's shard, so a node that has
+// lost its files learns that root from any peer.
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
@@ -26,7 +27,8 @@ void LocalCopy::rename_root(const Node& primary, TimelineName name) {
   if (name != root_of(primary).name) set_root(primary, {name, root_of(primary).version + 1});
 }
 
-// The greater version wins. A serving primary keeps its own root, and gives it a version above the peer's.
+// Adopts the root that a peer reports for our shard, if that root has a higher version, or the same version and comes
+// from our primary. A serving primary instead keeps its own root, and gives it a version above the peer's.
 void LocalCopy::learn_root_of_own_shard(const Node& sender, const bus::ShardRoot& told) {
   const Node& primary = self_->shard_primary();
   const bus::ShardRoot known = root_of(primary);
@@ -52,7 +54,8 @@ void LocalCopy::release_redundant_copy() {
   if (primary->told.root.name == history_.root) released_root_ = history_.root;
 }
 
-// Data without a root keeps the shard's last one, so a stay on an older release does not change the root.
+// Makes the root of a serving primary's data the shard's root. If the data has no root, the shard keeps its last one,
+// so running an older release for a while does not change the root.
 void LocalCopy::review_root() {
   if (!recovery_->has_settled_data() || !history_.is_known()) return;
   if (history_.root != TimelineName()) return rename_root(*self_, history_.root);

@@ -1,6 +1,7 @@
-// How slow this node's disk is, so that elections can leave the voters' disks enough time.
+// Measures how slow this node's disk is, so that elections can allow enough time for the voters' writes.
 //
-// No step runs while the files of the previous one are written, so the gap between the two steps bounds the write.
+// The core handles one event per step, and starts no step until the previous step's files are written. So the time
+// between the two steps is an upper limit for the duration of the write.
 #pragma once
 
 #include <algorithm>
@@ -20,11 +21,12 @@ class DiskDelay {
     previous_ = std::exchange(last_, std::clamp(gap - kIdleGap, Millis(0), kLongest));
     saving_since_.reset();
   }
-  // Zero on a healthy disk. One long gap does not count, since the process may have been stopped.
+  // Returns the shorter of the last two delays, which is zero on a healthy disk. One long delay is ignored, since the
+  // process may only have been suspended.
   Millis get() const { return std::min(previous_, last_); }
 
  private:
-  static constexpr Millis kIdleGap{100};  // between two ticks
+  static constexpr Millis kIdleGap{100};  // the usual time between two ticks, which is not the disk's fault
   static constexpr Millis kLongest{2000};
 
   std::optional<Instant> saving_since_;

@@ -1,4 +1,4 @@
-// The order and the times of the writes.
+// Decides when, and in which order, nodes.conf and the state file are written.
 #include "node/cluster/files/state_files.h"
 
 #include <fmt/core.h>
@@ -18,7 +18,7 @@ namespace guccho::cluster {
 namespace {
 
 constexpr Millis kSaveLater{1000};
-// The control thread waits for each write, which also delays slot moves. So news of other nodes share a write.
+// Changes to other nodes are saved at most this often: each write blocks the control thread and delays slot moves.
 constexpr Millis kSaveNews{100};
 constexpr Millis kSaveAgain{250};
 
@@ -102,7 +102,8 @@ void StateFiles::schedule_delayed_writes() {
   save_nodes_conf();
 }
 
-// After a restart, nodes.conf does not show the shard of a node that follows no primary.
+// Returns the nodes of this shard that follow no primary. The state file lists them, since nodes.conf does not show
+// their shard.
 std::vector<NodeId> StateFiles::shard_members() const {
   std::vector<NodeId> ids;
   for (const Node* n : *nodes_) {
@@ -116,7 +117,8 @@ std::vector<std::pair<NodeId, NodeId>> StateFiles::shards_to_remember() const {
   for (const Node* n : *nodes_) {
     if (n->is_primary() && !n->owns_slots() && !n->shard_id.is_null()) shards.insert(n->shard_id);
   }
-  // An open vote about a dead primary of an unknown shard would count against every primary.
+  // Also remember the shard of each primary with an open vote. If that primary is dead and its shard is unknown, the
+  // vote would count against every primary.
   for (const bus::OpenVote& vote : acceptor_->votes()) {
     if (const Node* n = nodes_->find(vote.primary); n != nullptr && !n->shard_id.is_null()) shards.insert(n->shard_id);
   }
@@ -181,8 +183,9 @@ void StateFiles::end_step() {
                        self_->config_epoch > before_step_.config_epoch ||
                        (self_->is_primary() && !before_step_.is_primary);
   require(!commits || due_.nodes_conf, "a vote, an epoch and a promotion are saved in their own step");
-  // The process may end between the two files. So a promotion saves its data generation before its role, and any
-  // other step saves the epoch before a voter list that came with it.
+  // The order matters, since the process may crash between the two writes. A promotion saves its data generation (state
+  // file) before its role (nodes.conf). Any other step saves the epoch (nodes.conf) before a voter list that came with
+  // that epoch (state file).
   const bool is_promoted =
       std::ranges::any_of(step_->promises, [](const Effect& e) { return std::holds_alternative<PromoteSelf>(e); });
   if (due_.state_file && is_promoted) write_state_file();

@@ -1,8 +1,8 @@
-// Decides when nodes.conf and the state file are written, and makes their text at the end of a step.
+// Decides when nodes.conf and the state file are written, and builds their text at the end of a step.
 //
-// States:    the disk works, or its last write has failed. A failed write is repeated every 250 ms.
-// No disk:   the node still serves and gossips, and gives up what others have taken. It promises nothing, so it does
-//            not vote, stand for election, change the voter list, or take an epoch or a slot.
+// States:    The disk works, or the last write has failed. A failed write is repeated every 250 ms.
+// No disk:   The node still serves and gossips, and gives up slots that other nodes have taken. It makes no promise
+//            that needs saving: it does not vote, stand for election, change the voter list, or take an epoch or slot.
 #pragma once
 
 #include <optional>
@@ -21,7 +21,7 @@ class StateFiles : Context {
   using Context::Context;
 
   bool can_save() const { return !failure_; }
-  // Returns why the last write has failed. The node must be unable to save.
+  // Returns why the last write failed. Call this only if can_save() is false.
   const std::string& error() const { return failure_->text; }
   // Returns by how much this node's writes are slower than those of a healthy disk.
   Millis disk_delay() const { return delay_.get(); }
@@ -29,13 +29,13 @@ class StateFiles : Context {
   bool will_save_state_file() const { return due_.state_file; }
 
   // --- Changes that a crash may lose ---
-  // nodes.conf is written within a second.
+  // Writes nodes.conf within a second.
   void save_later() { due_.later = true; }
-  // nodes.conf is written within 100 ms, or within a second in a large cluster.
+  // Writes nodes.conf within 100 ms, or within a second in a large cluster.
   void save_soon() { due_.soon = true; }
-  // This node has heard a fact that is already on another node's disk.
+  // Called when this node learns a fact that another node has already saved. The write to nodes.conf can then wait.
   void note_news();
-  // The state file lists something that has ended. The entry may go only after nodes.conf has the outcome.
+  // Removes obsolete entries from the state file within a second, but only after nodes.conf has recorded their outcome.
   void prune_state_file_later() { due_.pruning = due_.later = true; }
   void note_ended_move();
 
@@ -44,13 +44,14 @@ class StateFiles : Context {
   void save_state_file() { due_.state_file = true; }
   // Writes nodes.conf, and publishes a view.
   void save_now();
-  // The state file names nodes and their slots, so a restart must find those in nodes.conf.
+  // Writes the state file, and nodes.conf too if that has unsaved changes. The state file refers to nodes and their
+  // slots, and a restart must find those in nodes.conf.
   void save_state_file_with_nodes();
 
   // --- Writes in this step. If one fails, the node takes no further step until it succeeds. ---
-  // This node has taken a role, an epoch or slots, or has obeyed an order.
+  // Writes nodes.conf. Called after this node takes a role, an epoch or slots, or obeys an administrator's command.
   void must_save();
-  // This node has begun a data generation or a move, or has adopted a voter list.
+  // Writes the state file. Called when this node has begun a data generation or a move, or has adopted a voter list.
   void must_save_state_file() { due_.state_file = due_.blocks = true; }
 
   void restore(const PersistedData& stored);
@@ -64,13 +65,13 @@ class StateFiles : Context {
   struct Due {
     bool nodes_conf = false;
     bool state_file = false;
-    bool blocks = false;  // see Promises::mark_claim
+    bool blocks = false;  // If this write fails, the node takes no further step until it succeeds.
     bool later = false;
     bool soon = false;
     bool pruning = false;
   };
 
-  // What this node must never forget once a peer has heard of it.
+  // The values that must be on disk before any peer hears of them.
   struct Commitments {
     CurrentEpoch last_vote;
     ConfigEpoch config_epoch;

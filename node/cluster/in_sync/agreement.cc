@@ -1,7 +1,7 @@
 // A primary asks the voters to store its in-sync set, and a voter answers.
 //
-// A voter elects no replica that its newest set leaves out. If it has voted for a replica, it confirms no set without
-// that replica until it hears the outcome. So the removal and the election of one replica cannot both find a majority.
+// A voter elects no replica that is missing from the newest set it knows. After voting for a replica, it confirms no
+// set without that replica until it learns who won. So a replica cannot be both removed and elected by a majority.
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
@@ -30,7 +30,8 @@ void InSyncReplicas::restart_round() {
   is_round_won_ = false;
 }
 
-// A newer set of this primary may also arrive in a peer's ledger, after a restart.
+// Returns the round for `set`, and restarts the round if the set has changed. The set can change without propose():
+// after a restart, a peer's ledger may bring a newer set of this primary.
 Round& InSyncReplicas::round_for(const InSyncSet& set) {
   if (proposed_ != set) {
     proposed_ = set;
@@ -48,7 +49,8 @@ bool InSyncReplicas::confirm(const Node& primary, const InSyncSet& set) {
   return files_->can_save() && !acceptor_->agree(Proposal::of_in_sync_set(primary, set));
 }
 
-// The replicas get the set too, so that each one knows whether it may stand for election.
+// Sends this primary's newest set to the voters until a majority has stored it. The replicas get the set too, so that
+// each one knows whether it may stand for election.
 void InSyncReplicas::pursue() {
   const InSyncSet* set = acceptor_->in_sync_sets().of(self_->id);
   if (set == nullptr || !files_->can_save()) return;
@@ -59,16 +61,16 @@ void InSyncReplicas::pursue() {
   round.ask_again_at(now() + failures_->repeat_period(kAskForSetAgain));
   for (const Node* n : *nodes_) {
     if (n == self_ || (!voters_->is_voter(*n) && n->primary != self_)) continue;
-    // A voter that has answered is asked again, since its next ledger may make its answer count.
+    // Until the round is won, also ask voters that have answered: their next ledger may make their answer count.
     if (!is_round_won_ || !round.has_accepted(n->id)) links_->send_claim(*n, bus::ClaimBody::Step::kAskRoster);
   }
 }
 
-// The acceptor has already taken the set from the request's ledger.
+// Answers a primary that asks this node to store its set. The acceptor has already read the set from the request.
 void InSyncReplicas::on_request(const Node& sender) {
   const InSyncSet* set = acceptor_->in_sync_sets().of(sender.id);
   if (set == nullptr) return;
-  // After a restart, this node must still know that the sender owns its slots.
+  // Save pending changes to nodes.conf too, so that after a restart we still know that the sender owns its slots.
   if (files_->has_unsaved_news()) files_->save_state_file_with_nodes();
   const bool is_stored = confirm(sender, *set);
   if (!is_stored && files_->can_save()) step_->mark(Mark::kRosterBlocked);
@@ -82,10 +84,10 @@ void InSyncReplicas::on_stored(const Node& sender, const bus::Message& m) {
 }
 
 void InSyncReplicas::on_generation(const Node& sender, const bus::GenerationInfo& told) {
-  // A node with a new boot ID may have lost its files, and the set with them.
+  // If the sender has a new boot ID, ask it again to store our set: it may have lost its files.
   if (told.boot != sender.generation.boot) round_.forget_acceptance(sender.id);
   if (&sender == self_->primary && told.keeps_roster != sender.generation.keeps_roster) step_->changed(Urgency::kNow);
-  // A primary that keeps no set must learn that an old one still binds here, so that it can end it.
+  // If the sender no longer keeps a set but its old set still binds here, tell it, so that it can cancel the old set.
   if (sender.is_primary() && !told.keeps_roster && !told.awaiting_takeover &&
       acceptor_->in_sync_sets().binding(sender.id) != nullptr) {
     links_->send_claim(sender, bus::ClaimBody::Step::kNews);

@@ -1,15 +1,17 @@
 // Implements `acknowledge replica`: voters elect only a replica that has every acknowledged write.
 // docs/internals/in-sync-replicas.md has the design.
 //
-// A primary's replies wait for its *awaited* replicas. It lists those that have all earlier writes in its *in-sync
-// set*, which the voters store. It stops waiting for a listed replica only when a majority has stored a set without it.
+// A primary holds back each reply until its *awaited* replicas have the write. An awaited replica that also has all
+// earlier writes is listed in the *in-sync set*, which the voters store. The primary stops waiting for a listed replica
+// only when a majority has stored a set without that replica.
 //
-// States:    Off -> Gathering -> Proposed -> Open. A slot owner acknowledges writes only in Off and in Open, which
-//            begins when a majority has stored its first set. An election or a restart returns to Gathering.
+// States:    Off -> Gathering -> Proposed -> Open. Open begins when a majority has stored the primary's first set.
+//            A slot owner acknowledges writes only in Off and Open. After an election or a restart it is in Gathering.
 // Messages:  AskRoster and RosterStored, whose ledgers carry the sets. Health notes ask the judges to probe a port.
-// Saved:     the acceptor saves each set.
-// Waits:     Gathering lasts at most 250 ms once a majority is reachable. A replica falls behind when its link ends, or
-//            after a node timeout without progress. Replies then wait for a majority of the voters, with no limit.
+// Saved:     The acceptor saves each set.
+// Waits:     Gathering waits up to 250 ms for running replicas, and with no limit for a reachable majority.
+//            A replica falls behind when its link ends, or after a node timeout without progress. Replies then wait,
+//            with no limit, until a majority has stored a set without it.
 #pragma once
 
 #include <optional>
@@ -27,14 +29,14 @@ class InSyncReplicas : Context {
   using Context::Context;
 
   // --- the primary (primary.cc) ---
-  // The runtime holds replies back by this rule.
+  // Returns the rule that tells the runtime which replicas each reply must wait for.
   const MemberRule& rule() const { return rule_; }
   // Returns true if replies wait for a majority to store a set.
   bool waits_for_voters() const;
-  // Another node has taken slots of this one, so the waiting replies must never leave.
+  // Called when this node loses slots to another node. The replies that are waiting must then never be sent.
   void note_lost_slots();
   void on_reelection();
-  // A judge has reached this primary's client port.
+  // Called when a judge reports that it has connected to this primary's client port.
   void on_port_open();
   void review();
   void check() const;
@@ -44,19 +46,19 @@ class InSyncReplicas : Context {
   bool is_confirmed() const;
   void on_request(const Node& sender);
   void on_stored(const Node& sender, const bus::Message& m);
-  // The sender's node still has its previous generation.
+  // Must be called before `told` is stored in `sender`, since it compares the new values with the old ones.
   void on_generation(const Node& sender, const bus::GenerationInfo& told);
   void close_votes(const NodeId& candidate, CurrentEpoch epoch) { round_.close_votes(candidate, epoch); }
 
-  // --- a replica, by the newest set that it knows (replica.cc) ---
+  // --- a replica's standing, according to the newest set that it knows (replica.cc) ---
   bool is_in_sync() const;
-  // Returns true if its primary has a set that lacks it.
+  // Returns true if this replica's primary has an in-sync set that does not list this replica.
   bool is_left_out() const;
   bus::Standing own_standing() const;
-  // Returns the only member of this candidate's provisional set.
+  // Returns the entry for this candidate's primary, which is the only member of the candidate's provisional set.
   InSyncSet::Entry entry_of_primary() const;
   void ask_for_missed_set();
-  // Returns nullopt if the shard has no set.
+  // Returns the in-sync replicas to report, or nullopt if the shard has no set.
   std::optional<std::vector<NodeId>> shown_replicas() const;
   // Refuses an administrator's order that could lose acknowledged writes.
   OrRefusal<void> check_order(std::string_view order, std::string_view way_out) const;
@@ -66,8 +68,8 @@ class InSyncReplicas : Context {
   enum class Phase : uint8_t { kOff, kGathering, kProposed, kOpen };
   struct Awaited {
     InSyncSet::Entry entry;
-    uint64_t since_version = 0;       // the first version of the rule that waits for it
-    std::optional<ReplOffset> needs;  // With this offset, it has each write that was acknowledged without it.
+    uint64_t since_version = 0;       // the first version of `rule_` that waits for this replica
+    std::optional<ReplOffset> needs;  // At this offset, the replica has all writes from before it was awaited.
     ReplOffset received;
     Instant progress_at{};
     bool keeps_up = true;
@@ -80,11 +82,11 @@ class InSyncReplicas : Context {
     std::vector<NodeId> confirmed;
     Instant serves_since{};
     Instant reviewed_at{};
-    // These are the log's end at two moments, 100 ms apart. A replica that has the older one is near enough to join.
+    // The end of the log at two moments, 100 ms apart. A replica that has reached `older_mark` is close enough to join.
     ReplOffset older_mark;
     ReplOffset newer_mark;
     Instant marked_at{};
-    // These two are for the checks before a running replica is dropped.
+    // Timers for the two checks that this primary makes before it drops a running replica.
     std::optional<Instant> port_check_until;
     Instant query_at{};
   };

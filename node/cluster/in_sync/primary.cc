@@ -60,8 +60,9 @@ void InSyncReplicas::admit_replicas() {
   }
 }
 
-// A replica keeps up while it is linked under the same boot ID, is not forgotten, and has made progress within the
-// node timeout. Having the whole log counts as progress, and so does a time in which this primary did not run.
+// Updates whether the replica keeps up: it must be linked with the same boot ID, still be a known node, and have made
+// progress within the node timeout. Having the whole log counts as progress. If this primary was suspended, the timeout
+// starts again.
 void InSyncReplicas::follow_progress(Awaited& replica, bool was_suspended) {
   const ReplicationStatus& status = copy_->replication();
   const auto report = std::ranges::find_if(
@@ -93,8 +94,9 @@ bool InSyncReplicas::drops_running_replica(const InSyncSet& set, const Entries& 
   });
 }
 
-// A replica also falls behind if this primary's client port is closed, and it must then stay electable. So the judges
-// probe that port. Returns true once a judge has reached it, or once the replica has had its time to take over.
+// Delays the drop of a running replica while the judges probe this primary's client port. If that port is closed, the
+// replica is not at fault and must stay electable. Returns true once a judge has reached the port, or once the replica
+// has had time to take over, even if no judge got through.
 bool InSyncReplicas::check_own_port() {
   if (primary_.port_check_until) return now() >= *primary_.port_check_until;
   bool has_asked = false;
@@ -109,8 +111,9 @@ bool InSyncReplicas::check_own_port() {
   return !has_asked;
 }
 
-// If this primary's bus port is closed, the voters could store a set without the replica, and their answers would never
-// arrive. The shard would then be stuck. Returns true once a majority has recently got through on its own links.
+// Returns true if a majority of the voters has recently reached this node on connections that they opened. If our bus
+// port were closed, the voters could store a set without the replica, but their answers would never arrive. The shard
+// would then be stuck.
 bool InSyncReplicas::check_voters_get_through() {
   Tally heard = voters_->tally();
   for (const Node* n : *nodes_) {
@@ -136,7 +139,8 @@ void InSyncReplicas::update_set() {
   if (!drops) primary_.port_check_until.reset();
   if (last != nullptr && last->members == entries) return;
   if (!files_->can_save() || (is_first && keep_gathering(entries))) return;
-  // A set that only a minority stores would release no reply, and could keep a good replica from its election.
+  // Propose only while we reach a majority. A set that only a minority stores would release no reply, and could keep a
+  // good replica from being elected.
   if (availability_->is_confirming_presence() || !voters_->reaches_quorum()) return;
   if (drops && !(check_own_port() && check_voters_get_through())) return;
   for (Awaited& a : primary_.awaited) a.was_listed |= lists(entries, a.entry);
@@ -144,7 +148,8 @@ void InSyncReplicas::update_set() {
   propose(true, std::move(entries));
 }
 
-// A replica that no set has listed cannot be elected, so replies stop waiting for it at once.
+// Stops waiting for a replica that has fallen behind, once a majority has stored a set without it. A replica that no
+// set has ever listed cannot be elected, so it is released immediately.
 void InSyncReplicas::take_confirmation() {
   const bool is_stored = primary_.phase != Phase::kGathering && is_confirmed();
   if (is_stored) primary_.phase = Phase::kOpen;
@@ -178,7 +183,7 @@ void InSyncReplicas::lead() {
 
 void InSyncReplicas::publish_rule() {
   MemberRule rule{.version = rule_.version, .active = primary_.phase != Phase::kOff, .losses = rule_.losses};
-  // A primary without slots need not wait, since nobody is elected in its place.
+  // Hold all replies until the first set is stored. A primary without slots is exempt: no node is elected in its place.
   rule.closed = rule.active && primary_.phase != Phase::kOpen && self_->owns_slots();
   for (const Awaited& a : primary_.awaited) {
     rule.awaited.push_back(a.entry);
@@ -189,7 +194,7 @@ void InSyncReplicas::publish_rule() {
   const bool has_switched = rule.active != rule_.active;
   rule_ = std::move(rule);
   step_->changed(Urgency::kNow);
-  // The replicas report each write at once only while their primary's heartbeats ask for that.
+  // Tell the replicas now: they report each write immediately only while their primary's heartbeats ask for it.
   if (has_switched) gossip_->ping_replicas();
 }
 
@@ -205,7 +210,7 @@ void InSyncReplicas::review() {
   if (is_on) {
     lead();
   } else if (is_loaded_primary) {
-    // After a change to `acknowledge primary`, a last set tells the voters that any replica may be elected.
+    // After a switch to `acknowledge primary`, propose a last, non-binding set, so that voters may elect any replica.
     if (serves && files_->can_save() && own_set() != nullptr) propose(false, {});
     pursue();
   }

@@ -1,4 +1,4 @@
-// A replica is in sync if its primary's set lists it with its present boot ID, which changes when it loses data.
+// A replica is in sync if its primary's set lists it with its current boot ID. Losing data changes that ID.
 #include <fmt/core.h>
 
 #include "node/cluster/copy/local_copy.h"
@@ -30,8 +30,8 @@ InSyncSet::Entry InSyncReplicas::entry_of_primary() const {
   return {self_->primary->id, has_its_data ? told.boot : InSyncSets::kNoBoot};
 }
 
-// The primary may have failed before its last set reached this replica or some voter. The query and each answer carry
-// a ledger, so both sides learn that set.
+// Asks the voters for a failed primary's last set, which may not have reached this replica or every voter. The query
+// and each answer carry a ledger, so both sides learn the set.
 void InSyncReplicas::ask_for_missed_set() {
   const Node* primary = self_->primary;
   if (primary == nullptr || !primary->failed() || is_in_sync()) return;

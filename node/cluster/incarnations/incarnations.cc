@@ -1,4 +1,4 @@
-// Which process a node accepts for each peer, and whether the peers accept this process.
+// Decides which process this node accepts for each peer's ID, and finds out whether the peers accept this process.
 #include "node/cluster/incarnations/incarnations.h"
 
 #include <fmt/core.h>
@@ -28,7 +28,7 @@ void Incarnations::accept_process(const Node& peer, uint32_t incarnation) {
   nodes_->forget_history(peer);
 }
 
-// The PING goes to the accepted process, and finds out whether that still runs.
+// Rejects a second process with the sender's ID. Also pings the accepted process, to find out whether it still runs.
 void Incarnations::reject(const Node& sender, const MessageReceived& e) {
   const bus::Header& h = e.message->header;
   if (!failures_->awaited_since(sender)) gossip_->send_ping(sender);
@@ -39,7 +39,8 @@ void Incarnations::reject(const Node& sender, const MessageReceived& e) {
   links_->send_message(e.link, std::move(rejection));
 }
 
-// In a large cluster the last answer may be old because nobody has asked. So a PING must be overdue too.
+// True if the peer's accepted process still answers. An old last answer alone does not make this false, since a large
+// cluster pings each peer rarely: a PING must also be overdue.
 bool Incarnations::still_answers(const Node& peer) const {
   const std::optional<Instant> answered_at = peers_[peer].answered_at;
   if (!links_->is_open(peer) || !answered_at) return false;
@@ -51,14 +52,15 @@ bool Incarnations::rejects_this_process(const Node& peer) const {
   return peers_[peer].rejected_us_at >= now() - 2 * failures_->timeout();
 }
 
-// A quick restart also looks like a duplicate, until the peers notice that the old process has ended.
+// True if this process has been a duplicate for two node timeouts. A shorter time proves nothing: a quick restart also
+// looks like a duplicate, until the peers notice that the old process has ended.
 bool Incarnations::is_lasting_duplicate() const {
   return is_duplicate() && now() - std::get<Duplicate>(state_).since > 2 * config_.node_timeout;
 }
 
 bool Incarnations::admits_process(const Node& sender, const MessageReceived& e) {
   const bus::Header& h = e.message->header;
-  if (h.type == bus::MessageType::kAlive) return true;  // It has no incarnation.
+  if (h.type == bus::MessageType::kAlive) return true;  // This message type carries no incarnation.
   Peer& peer = peers_[sender];
   if (h.own && h.own->rejects_incarnation) {
     failures_->note_heard(sender);
@@ -78,12 +80,14 @@ bool Incarnations::admits_process(const Node& sender, const MessageReceived& e) 
     peer.answered_at = now();
     peer.rejected_us_at.reset();
   }
-  // A lasting duplicate answers no PING. So a peer that has accepted it returns to the first process.
+  // A duplicate handles only PONGs and PINGs. A lasting duplicate ignores PINGs too, so that any peer that has accepted
+  // it switches back to the original process.
   return !is_duplicate() || h.type == bus::MessageType::kPong ||
          (h.type == bus::MessageType::kPing && !is_lasting_duplicate());
 }
 
-// A peer that has just restarted may accept either process. So the answers of all peers decide.
+// Marks this process as a duplicate while at least half of the answering peers reject it. No single peer decides, since
+// a peer that has just restarted may accept either process.
 void Incarnations::review() {
   if (!has_rejections_) return;
   size_t rejecting = 0;
@@ -107,8 +111,9 @@ void Incarnations::review() {
                          self_->id.view()));
 }
 
-// While a primary is frozen, its peers may accept a duplicate. If the duplicate ends and the original returns, only
-// the peers know of the duplicate's writes. So they tell the original.
+// Tells the sender if the previous process with its ID had writes that the sender lacks. While a primary is frozen, its
+// peers may accept a duplicate. If the duplicate ends and the original returns, only the peers know of the duplicate's
+// writes.
 void Incarnations::compare_with_former_process(const Node& sender) {
   Peer& peer = peers_[sender];
   const bool has_settled_data = sender.told.root.name != TimelineName();
@@ -117,13 +122,13 @@ void Incarnations::compare_with_former_process(const Node& sender) {
   const TimelineHistory former = std::exchange(peer.former_copy, {});
   const TimelineHistory& copy = sender.told.copy;
   if (!sender.owns_slots() || timelines::bytes_only_in(former, copy) == 0) return;
-  // A process that has started from the former one's files judges them itself.
+  // Send nothing if the sender started from the previous process's files, since it then detects any loss itself.
   if (std::ranges::count(copy.timelines, former.timelines.back().name, &timelines::Timeline::name) != 0) return;
   links_->send_note(
       sender, {HealthNote::Kind::kDuplicateWrote, sender.id, std::chrono::ceil<Millis>(now() - peer.former_told_at)});
 }
 
-// Several peers tell of one duplicate, and the first report covers the others.
+// Records the loss of a duplicate's writes. Several peers report the same duplicate, so only the first report counts.
 void Incarnations::on_duplicate_wrote(const HealthNote& note) {
   const bool ran_beside_it = now() - note.delay > step_->started;
   if (!ran_beside_it || !self_->owns_slots() || copy_->last_loss().at >= step_->wall - note.delay) return;

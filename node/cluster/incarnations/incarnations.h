@@ -1,12 +1,14 @@
-// Keeps one node ID to one process, for example when a node's directory was copied. See docs/internals/timelines.md.
+// Ensures that only one process serves under a node ID, for example after a node's directory was copied.
+// docs/internals/timelines.md has the design.
 //
 // An *incarnation* is a random number for one start of a process. A node accepts a peer's new incarnation only when
 // the old one has closed its link or has stopped answering.
 //
-// States:    this process is Accepted, or it is a Duplicate while at least half of the answering peers reject it.
-// Messages:  each header has the incarnation. A PONG may reject it. A health note tells of a duplicate's writes.
-// Saved:     nothing.
-// Waits:     a rejection expires after two timeouts, unless the peer repeats it.
+// States:    This process is Accepted, or it is a Duplicate while at least half of the answering peers reject it.
+// Messages:  Each header carries the sender's incarnation. A PONG may reject the receiver's incarnation.
+//            A health note tells a primary that a duplicate has taken writes.
+// Saved:     Nothing.
+// Waits:     A rejection expires after two node timeouts (longer in an overloaded cluster), unless the peer repeats it.
 #pragma once
 
 #include <optional>
@@ -22,10 +24,10 @@ class Incarnations : Context {
  public:
   using Context::Context;
 
-  // A duplicate serves nothing.
+  // True if the peers accept another process under this node's ID. This process then serves nothing.
   bool is_duplicate() const { return std::holds_alternative<Duplicate>(state_); }
 
-  // Returns false if the member's message must be ignored.
+  // Returns false if the message must be ignored, for example because its sender is a duplicate.
   bool admits_process(const Node& sender, const MessageReceived& e);
   void on_handshake(const Node& peer, const bus::Header& h);
   void on_link_open(const Node& peer) { peers_[peer].answered_at.reset(); }
@@ -42,9 +44,9 @@ class Incarnations : Context {
   };
   struct Peer {
     uint32_t incarnation = 0;
-    std::optional<Instant> answered_at;  // by that incarnation, on the present link
+    std::optional<Instant> answered_at;  // when `incarnation` last answered on the current link
     std::optional<Instant> rejected_us_at;
-    // What the former incarnation last told as a primary.
+    // The history that the peer's previous process last reported as a primary, and the time of that report.
     TimelineHistory former_copy;
     Instant former_told_at{};
   };

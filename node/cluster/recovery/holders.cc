@@ -1,6 +1,6 @@
 // Finds the replica with the best copy of the lost data.
 //
-// The timeline histories decide. Data generations and offsets decide only where a history is unknown.
+// Copies are compared by their timeline histories. Where a history is unknown, data generations and offsets are used.
 #include <tuple>
 
 #include "node/cluster/copy/local_copy.h"
@@ -11,8 +11,8 @@
 
 namespace guccho::cluster {
 
-// Data from an earlier primary of this shard counts too, since it may be all that is left. A node of an unknown shard
-// may be such a primary.
+// True if `source` is or may have been a primary of this shard. An earlier primary's data counts, since it may be all
+// that is left. A node whose shard is unknown also counts, since it may be such a primary.
 bool Recovery::is_of_this_shard(const NodeId& source) const {
   if (source.is_null()) return false;
   const Node* node = nodes_->find(source);
@@ -20,7 +20,7 @@ bool Recovery::is_of_this_shard(const NodeId& source) const {
          node->shard_id == self_->shard_id;
 }
 
-// Outdated files may list this node's present replica as its primary.
+// True if `node` may belong to this shard. Outdated files may still list a current replica as our primary.
 bool Recovery::was_in_this_shard(const Node& node) const {
   if (node.primary == self_) return true;
   if (node.owns_slots() || primary_or_self(node).owns_slots()) return false;
@@ -32,7 +32,7 @@ bool Recovery::holds_lost_data(const Node& replica) const {
   const NodeId& source = replica.generation.held_source;
   const Origin origin = copy_->origin_of(replica.told.copy, *self_);
   if (origin != Origin::kUnknown) return origin == Origin::kShard && !replica.told.is_loading && !source.is_null();
-  // A former primary that offers its own data may not have this shard's ID yet.
+  // Accept a former primary that offers its own data, even though it may not have this shard's ID yet.
   return source == replica.id || is_of_this_shard(source);
 }
 
@@ -40,14 +40,14 @@ bool Recovery::is_better(const Node& replica, const Node* best) const {
   if (best == nullptr) return true;
   if (const std::partial_ordering order = timelines::rank(replica.told.copy, best->told.copy); order > 0 || order < 0)
     return order > 0;
-  // A copy that reaches further in the same stream wins, even if it came from files.
+  // Prefer the copy that reaches further in the same replication stream, even if that copy was loaded from files.
   const auto extends = [&](const Node& one, const Node& other) {
     const bool is_same_stream =
         other.generation.held_source != self_->id || other.generation.held_generation == one.generation.held_generation;
     return is_same_stream && copy_->is_ahead(one, self_->id, other);
   };
   if (extends(replica, *best) || extends(*best, replica)) return extends(replica, *best);
-  // Otherwise a copy that never left memory wins, and then one that came from this node.
+  // Otherwise prefer a copy that was not loaded from files, and then a copy that was synced from this node.
   const auto rank = [&](const Node& n) {
     return std::tuple(!n.generation.held_partial, n.generation.held_source == self_->id, n.generation.held_generation,
                       n.offset);
@@ -58,18 +58,21 @@ bool Recovery::is_better(const Node& replica, const Node* best) const {
 bool Recovery::holds_more_than(const Node& replica, const OlderCopy& files) const {
   if (copy_->origin_of(files.history, *self_) == Origin::kForeign && replica.told.copy.last_write > ReplOffset())
     return true;
-  // An equal copy that never left memory spares the shard the report of a possible loss.
+  // In a tie with files of an earlier generation, prefer a replica whose copy was not loaded from files. The shard then
+  // need not report a possible loss.
   const bool wins_tie = files.is_of_earlier_generation && !replica.generation.held_partial;
   const std::partial_ordering order = timelines::rank(replica.told.copy, files.history);
   if (order == std::partial_ordering::unordered) return replica.offset > files.offset || wins_tie;
   return order > 0 || (order == 0 && wins_tie);
 }
 
-// All nodes count, since one that began to follow this primary just before it ended is no replica in its nodes.conf.
+// Sums up which nodes may hold the lost data. Looks at all nodes, not only at the known replicas: a node that began to
+// follow this primary just before the primary stopped is not listed as a replica in nodes.conf.
 Recovery::Holders Recovery::find_holders(const AwaitingTakeover& wait) const {
   Holders holders;
   for (const Node* n : *nodes_) {
-    // Redis cannot tell what it holds, so its silence only delays the end of the wait.
+    // A Redis node never reports what it holds. So a Redis replica only delays the end of the wait, and any other Redis
+    // node is skipped.
     const bool is_redis = failures_->has_answered(*n) && !n->is_guccho();
     const bool is_replica = n->primary == self_;
     if (!n->is_peer() || (is_redis && !is_replica)) continue;
@@ -86,7 +89,7 @@ Recovery::Holders Recovery::find_holders(const AwaitingTakeover& wait) const {
     if (has_more && can_be_asked && is_better(*n, holders.best)) holders.best = n;
     const Origin origin = copy_->origin_of(n->told.copy, *self_);
     holders.some_foreign |= origin == Origin::kForeign;
-    // A replica that has missed the shard's last root offers its copy only after it has heard that root.
+    // Wait for a replica that has missed the shard's latest root: it offers its copy only after learning that root.
     const TimelineName its_root = n->told.receivers_root.name;
     const bool lacks_root =
         origin == Origin::kShard && its_root != TimelineName() && its_root != copy_->root_of(*self_).name;

@@ -1,5 +1,5 @@
-// Files can call themselves complete and still be old, if the volume has returned from a snapshot. So a primary asks
-// its replicas before it serves such files, and it takes from its peers a role or slots that are newer than the files.
+// Files that are marked as complete can still be old, if the volume was restored from a snapshot. So a primary asks its
+// replicas before it serves such files. If its peers know a newer role or newer slots for it, it adopts those.
 #include <fmt/core.h>
 
 #include "node/cluster/acceptor/acceptor.h"
@@ -32,7 +32,8 @@ void Recovery::set_asking(bool is_asking) {
   step_->changed(Urgency::kNow);
 }
 
-// The last timeline of the files began with this start. A replica that has it got its newer writes from this process.
+// True if the replica has all the writes of the files, and later ones from before this restart. The files' last
+// timeline began with this process, so a replica on that timeline got its later writes from us and does not count.
 bool Recovery::continues_files(const Node& replica, const TimelineHistory& files) const {
   const TimelineHistory& copy = replica.told.copy;
   return std::ranges::count(copy.timelines, files.timelines.back().name, &timelines::Timeline::name) == 0 &&
@@ -45,7 +46,7 @@ bool Recovery::beats_files(const Node& replica, const TimelineHistory& files) co
   if (copy_->origin_of(files, *self_) == Origin::kForeign)
     return copy_->origin_of(copy, *self_) == Origin::kShard && copy.last_write > ReplOffset();
   if (continues_files(replica, files) || timelines::is_far_ahead(copy, files)) return true;
-  // With an in-sync set, the tail of a diverged copy has no acknowledged write.
+  // A diverged copy can win only if the shard has no in-sync set. With a set, its extra writes were never acknowledged.
   return acceptor_->in_sync_sets().binding(self_->id) == nullptr && timelines::rank(copy, files) > 0 &&
          timelines::bytes_only_in(copy, files) > 0;
 }
@@ -53,13 +54,15 @@ bool Recovery::beats_files(const Node& replica, const TimelineHistory& files) co
 bool Recovery::owes_answer(const Node& replica, Instant deadline) const {
   const bool has_read_marks = replica.told.is_loading && replica.told.copy.is_known();
   if (replica.generation_heard || has_read_marks || replica.is_redis()) return false;
-  // The first heartbeat of a process has no history. A replica that has just sent one is about to answer.
+  // Wait past the deadline for a replica that has just sent its first heartbeat. That heartbeat never has a history,
+  // but the next one will.
   const bool is_about_to_answer = replica.version.knows_histories() && replica.told_at == Instant() &&
                                   now() - failures_->heard_at(replica) < config_.node_timeout;
   return now() < deadline || is_about_to_answer;
 }
 
-// This primary has served already. The replica's full sync sets the missing writes aside.
+// Reports a loss when a replica shows newer writes after this primary has begun to serve. The replica will set those
+// writes aside before its full sync.
 void Recovery::report_late_answer(const Node& replica, const TimelineHistory& files) {
   const auto bytes = static_cast<uint64_t>(timelines::bytes_only_in(replica.told.copy, files));
   step_->log(LogLevel::kWarning,
@@ -98,7 +101,7 @@ void Recovery::review() {
     } else if (!beats_files(*replica, files->history)) {
       waits |= owes_answer(*replica, deadline);
     } else if (replica->told.is_loading) {
-      // A loading replica tells only an upper bound of its copy.
+      // Wait until the replica has loaded, as long as it stays alive. Until then it may report more than it really has.
       waits |= now() - failures_->heard_at(*replica) < config_.node_timeout;
     } else {
       step_->log(LogLevel::kWarning, fmt::format("FilesOutdated: replica {} has writes that the files of this primary "
@@ -111,8 +114,8 @@ void Recovery::review() {
   if (waits) step_->wake_at(deadline);
 }
 
-// An epoch is on disk before any peer hears of it, so these files are older than this node's election. The node becomes
-// the primary again, as one that lacks its last writes, and its best replica then takes over.
+// Makes this node a primary again, with an outdated copy, so that its best replica takes over. A node saves an epoch
+// before it tells any peer, so files that lack the epoch are older than this node's election.
 void Recovery::resume_forgotten_role(const bus::UpdateBody& told) {
   if (!copy_->is_loaded() || copy_->replication().full_sync || told.slots == nullptr || told.slots->empty()) return;
   if (slots_->has_newer_owner(*told.slots, told.config_epoch)) return;
@@ -135,7 +138,7 @@ void Recovery::resume_forgotten_role(const bus::UpdateBody& told) {
   gossip_->broadcast_pong();
 }
 
-// The replica that takes over must find its primary with all of the shard's slots.
+// Adopts the slots that the peers list for this primary, so that the replica that takes over inherits all of them.
 void Recovery::resume_forgotten_slots(const bus::UpdateBody& told) {
   if (availability_->served_until() || told.slots == nullptr || told.slots->empty()) return;
   step_->log(LogLevel::kWarning, fmt::format("FilesOutdated: this node has reached epoch {}, and its files are older.",
@@ -143,7 +146,7 @@ void Recovery::resume_forgotten_slots(const bus::UpdateBody& told) {
   slots_->resume(told);
   copy_->note_outdated(told.config_epoch);
   if (copy_->is_loaded() && !is_awaiting_takeover()) {
-    // The node's history may have grown since its start, by the deletion of keys whose slots it has lost.
+    // Prefer the history from the start. The current one may have grown by deleting the keys of lost slots.
     await_better_copy(complete_files() != nullptr ? complete_files()->history : copy_->history());
   }
   gossip_->broadcast_pong();

@@ -1,15 +1,19 @@
 // Decides whether a primary that has restarted may serve its data. docs/internals/recovery.md has the design.
 //
-// States:    without all of its data, it goes to AwaitingTakeover, and serves nothing. That ends when a replica is
-//            elected, or when the primary gives up and reports a loss.
-//            With complete files, it goes to AskingReplicas, and serves nothing either. If a replica has more writes,
-//            it goes on to AwaitingTakeover. Otherwise it serves in HearingLateReplicas. All other nodes are Settled.
-// Messages:  each replica's heartbeats describe its copy. The primary's heartbeats name the replica that should take
+// States:    A primary that lacks some of its data starts in AwaitingTakeover, and serves nothing. It stays there until
+//            a replica is elected, or until it gives up and reports a loss.
+//            A primary with complete files starts in AskingReplicas, and serves nothing either. If a replica has more
+//            writes, the primary goes to AwaitingTakeover. Otherwise it goes to HearingLateReplicas, and serves.
+//            All other nodes are Settled.
+// Messages:  Each replica's heartbeats describe its copy. The primary's heartbeats name the replica that should take
 //            over. That replica stands for a forced election, in which voters vote although the primary is up.
-// Saved:     nothing of its own. LocalCopy saves that the data was lost, so another restart waits again.
-// Waits:     AskingReplicas ends after a node timeout. AwaitingTakeover has no limit while an in-sync replica may have
-//            the data, or while the primary has no usable files and any Guccho replica may have it. Otherwise it ends
-//            after ten node timeouts. An administrator can always end it by accepting the loss.
+// Saved:     Nothing. The `LocalCopy` class saves that the data was lost, so the primary waits again after a restart.
+// Waits:     AskingReplicas lasts up to a node timeout, or longer while a live replica loads or is about to answer.
+//            AwaitingTakeover ends after ten node timeouts, or after one if the copy is outdated and no replica is
+//            known. It has no limit in these cases, though an administrator can always accept the loss:
+//            - An in-sync replica may have the data, or no majority has confirmed the in-sync set.
+//            - The copy is outdated, and a node of the shard is silent or cannot be asked.
+//            - The primary has no usable files, and a Guccho replica may have the data.
 #pragma once
 
 #include <optional>
@@ -35,18 +39,18 @@ class Recovery : Context {
   void on_loaded(const DatasetLoaded& e);
   void tick();
   void on_generation(const Node& sender);
-  // This node is a replica, and its primary may be asking it to take over.
+  // Called on a replica for each heartbeat of its primary, which may ask the replica to take over.
   void on_generation_of_primary();
   Answer handle(const request::AcceptLoss&);
   void on_demotion(const Node& new_primary);
   void reset() { state_ = Settled{}; }
   void check() const;
 
-  // --- files that may have returned from a snapshot of the volume (old_files.cc) ---
+  // --- files that may come from an old snapshot of the volume (old_files.cc) ---
   void review();
-  // Peers list this replica as a slot owner, in an epoch that it does not remember.
+  // Called when a peer lists this replica as a slot owner, in an epoch that this node does not remember.
   void resume_forgotten_role(const bus::UpdateBody& told);
-  // Peers list this primary with a later epoch than it remembers.
+  // Called when a peer lists this primary with a later epoch than this node remembers.
   void resume_forgotten_slots(const bus::UpdateBody& told);
 
  private:
@@ -72,7 +76,7 @@ class Recovery : Context {
     Instant asked_at{};
     bool has_no_in_sync_replica = false;
   };
-  // What is known of the nodes that may hold the lost data.
+  // What this primary knows about the nodes that may hold its lost data.
   struct Holders {
     const Node* best = nullptr;
     bool some_silent = false;
@@ -80,7 +84,7 @@ class Recovery : Context {
     bool silent_replica_is_up = false;  // A silent replica is not suspected, so it will probably speak soon.
     bool some_unavailable = false;      // A replica has the data or is loading it, but cannot be asked now.
     bool forbids_timeout = false;
-    bool some_foreign = false;  // A replica has data of another root.
+    bool some_foreign = false;  // A replica's data has another root than the shard's.
   };
 
   // holders.cc

@@ -17,10 +17,10 @@
 namespace guccho::cluster {
 namespace {
 
-// After the first replica with the data has spoken, the others have at least this long to show a better copy.
+// Once one replica has reported that it has the data, the others get at least this long to report a better copy.
 constexpr Millis kHearOthers{200};
 constexpr Millis kAskCandidateAgain{3000};
-// This is in node timeouts.
+// The length of a limited wait for silent nodes, in node timeouts.
 constexpr int kBoundedWait = 10;
 
 DataLoss::Kind kind_of_loss(bool has_files) {
@@ -49,8 +49,9 @@ void Recovery::describe(bus::GenerationInfo& info) const {
 
 void Recovery::on_loaded(const DatasetLoaded& e) {
   const bool is_complete = e.outcome == DatasetLoaded::Outcome::kComplete;
-  // The generation is unknown if the state file was lost, or if redis-server wrote nodes.conf. A slot owner must then
-  // assume that a replica holds more. Complete files may also be a save of what was left after an earlier loss.
+  // Decide whether data was lost. The generation is unknown if the state file was lost, or if redis-server wrote
+  // nodes.conf. A slot owner must then assume that a replica holds more. Even complete files count as a loss if they
+  // only hold what was left after an earlier loss.
   const bool is_known = copy_->has_generation();
   const bool was_whole = copy_->held().source == self_->id && !copy_->is_outdated();
   const bool has_lost_data = is_known ? !is_complete || !was_whole : self_->owns_slots();
@@ -90,13 +91,14 @@ void Recovery::ask_to_take_over(AwaitingTakeover& wait, const Node& candidate) {
   gossip_->ping_replicas();
 }
 
-// Only an in-sync replica has every acknowledged write, so the primary waits for those without a limit. Returns false
-// if the shard has no in-sync set, or if each in-sync replica has lost its copy or was forgotten.
+// Asks the best in-sync replica to take over, and returns true while the primary must keep waiting. The wait has no
+// limit, since only an in-sync replica has every acknowledged write. Returns false if the shard has no in-sync set, or
+// if each in-sync replica has lost its copy or was forgotten.
 bool Recovery::wait_for_in_sync_replicas(AwaitingTakeover& wait) {
   const InSyncSets& sets = acceptor_->in_sync_sets();
   if (sets.binding(self_->id) == nullptr) {
-    // The set may have been lost with the state file. This node proposes an empty one, and the voters' answers correct
-    // it.
+    // The in-sync set may have been lost with the state file. If so, propose an empty set: the voters' answers then
+    // bring the real one.
     const bool may_have_lost_set =
         voters_->has_forgotten() && config_.acknowledge_replica && sets.of(self_->id) == nullptr;
     if (may_have_lost_set) acceptor_->void_in_sync_sets_of(self_->id, ConfigEpoch());
@@ -111,14 +113,15 @@ bool Recovery::wait_for_in_sync_replicas(AwaitingTakeover& wait) {
     const bool is_ready = n->generation_heard && !n->told.is_loading && n->primary == self_;
     if (is_ready && links_->is_open(*n) && !n->failed() && is_better(*n, best)) best = n;
   }
-  // The set counts as the newest one only after a majority has confirmed it.
+  // Give up on the in-sync replicas only after a majority has confirmed the set, since a newer set may exist.
   wait.has_no_in_sync_replica = !some_may_hold_data && (in_sync_->is_confirmed() || !self_->owns_slots());
   if (best != nullptr && (wait.candidate.is_null() || now() - wait.asked_at >= kAskCandidateAgain))
     ask_to_take_over(wait, *best);
   return !wait.has_no_in_sync_replica;
 }
 
-// If the best copy so far came from files too, the silent nodes get much more time to show a better one.
+// Asks the replica with the best copy to take over, once the silent nodes have had time to report a better one. They
+// get much more time if the best copy so far was loaded from files.
 void Recovery::ask_best_holder(AwaitingTakeover& wait, const Holders& holders) {
   if (!wait.first_holder_at) wait.first_holder_at = now();
   const Millis for_others = holders.silent_replica_is_up ? std::max(kHearOthers, config_.node_timeout) : kHearOthers;
@@ -134,21 +137,22 @@ void Recovery::tick() {
   auto* wait = std::get_if<AwaitingTakeover>(&state_);
   if (wait == nullptr) return;
   if (incarnations_->is_duplicate()) {
-    wait->since = now();  // The replicas answer another process, so this time does not count.
+    wait->since = now();  // Restart the wait, since the replicas are talking to the other process.
     return;
   }
   if (wait_for_in_sync_replicas(*wait)) return;
   const Holders holders = find_holders(*wait);
   if (holders.best != nullptr) return ask_best_holder(*wait, holders);
-  // A copy that is known to be outdated waits for the shard's other nodes without a limit.
+  // If our copy is known to be outdated, wait for the shard's other nodes without a limit.
   if (copy_->is_outdated() && (holders.silent_in_shard || holders.some_unavailable)) return;
-  // Only an accepted loss lets a replica replace its own data with this primary's.
+  // All nodes have answered, and no replica has more: serve. Mark the loss as accepted if we have files or a replica
+  // has foreign data, since a replica gives up its own data only after an accepted loss.
   if (!holders.some_silent && !holders.some_unavailable) {
     return serve_own_data(wait->files ? "No replica holds more than the files of this primary: it serves them."
                                       : "No replica holds the data that this primary lost: it serves what it has.",
                           wait->files || holders.some_foreign);
   }
-  // Outdated files may not list the shard's replicas, but those would have called within one timeout.
+  // If outdated files list no replica, wait only one node timeout. Any replica would have contacted us by then.
   const int timeouts = copy_->is_outdated() && self_->replicas.empty() ? 1 : kBoundedWait;
   if (now() - wait->since > config_.node_timeout * timeouts && (wait->files || !holders.forbids_timeout)) {
     serve_own_data("No replica took over in time: this primary serves the data that it has.", true);
@@ -158,7 +162,8 @@ void Recovery::tick() {
 void Recovery::on_generation(const Node& sender) {
   const auto* wait = std::get_if<AwaitingTakeover>(&state_);
   if (wait == nullptr) return;
-  // A primary follows its successor when it loses its slots. Without slots, only the heartbeat shows the successor.
+  // If this primary has no slots, follow the successor as soon as its heartbeat shows that it won. A primary with slots
+  // follows later, when it loses them.
   const bool was_elected =
       wait->candidate == sender.id || (sender.shard_id == self_->shard_id && sender.config_epoch > self_->config_epoch);
   if (sender.is_primary() && !self_->owns_slots() && was_elected)
