@@ -9,7 +9,7 @@
 namespace guccho::cluster {
 namespace {
 
-// The text up to the next separator, which is consumed with it.
+// Returns the text before the next separator, and removes both from `text`.
 std::string_view take_until(std::string_view& text, char separator) {
   const std::string_view part = text.substr(0, text.find(separator));
   text.remove_prefix(std::min(text.size(), part.size() + 1));

@@ -1,4 +1,4 @@
-// A claim as one line of text, for the node's own file and for the target's reply to the source:
+// Converts a slot claim to and from one line of text. The state file and the target's reply to the source use it:
 //   <from id> <to id> <epoch> <kept epoch> <moved slots> <kept slots>
 // A list of slots looks like "0-99,200-200"; "-" is the empty list.
 #pragma once

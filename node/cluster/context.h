@@ -1,7 +1,7 @@
-// What a protocol can reach: the settings, the current step, the known nodes and the other protocols.
+// Gives each protocol access to the settings, the current step, the known nodes and the other protocols.
 //
 // Each protocol derives from Context and keeps its own state private. A const method sees all other protocols as const.
-// This file only names their classes, so the includes of a source file list the protocols that it calls.
+// This file only declares the protocols' classes. So each source file must include the protocols that it calls.
 #pragma once
 
 #include <experimental/propagate_const>

@@ -6,7 +6,8 @@
 
 namespace guccho::cluster {
 
-// The node does not catch this, so its process ends before any effect of the step. The simulator reports it.
+// A real node does not catch this exception, so the process ends before any effect of the current step is performed.
+// The simulator catches and reports it.
 struct BrokenInvariant : std::logic_error {
   using std::logic_error::logic_error;
 };

@@ -1,4 +1,5 @@
-// Rare branches of the core. Each step reports those that it took, and the simulator's runs in CI must reach them all.
+// Names the rare branches of the core. Each step reports the branches that it took. The simulator's runs in CI must
+// reach every one.
 #pragma once
 
 #include <array>

@@ -1,4 +1,4 @@
-// The least position that all awaited replicas have.
+// Computes the log position that all awaited replicas have received.
 #include "node/cluster/member_wait.h"
 
 #include <algorithm>
@@ -7,7 +7,7 @@ namespace guccho::cluster {
 
 bool MemberWait::set(const MemberRule& rule, int64_t head) {
   const bool holds = rule.losses == rule_.losses || head <= released();
-  // A replica that joins has to answer only for the replies that have not left yet.
+  // A newly awaited replica starts at the released position: it need not confirm writes that were already answered.
   std::vector<int64_t> received(rule.awaited.size(), rule_.active ? std::min(released(), head) : -1);
   for (size_t i = 0; i < rule.awaited.size(); ++i) {
     const auto known = std::ranges::find(rule_.awaited, rule.awaited[i]);

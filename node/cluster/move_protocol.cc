@@ -1,4 +1,4 @@
-// The order of the steps, and their times.
+// Chooses the next step of a slot move, and that step's deadline.
 #include "node/cluster/move_protocol.h"
 
 #include <algorithm>
@@ -13,16 +13,18 @@ using StepKind = MoveStep::Kind;
 constexpr Millis kSlice{20};
 constexpr Millis kRest{1};
 constexpr Millis kPoll{50};
-// Commands wait so long for the voters. Then they are refused, so that their connections can serve other slots.
+// Commands on the moving slots wait this long for the voters' decision. After that the commands are refused, so that
+// their connections can serve other slots.
 constexpr Millis kVotersWait{2000};
 constexpr Millis kFirstSwitch{25};
 constexpr Millis kLongestHold{60'000};
-// A sync that takes longer is repeated a few times, since the next one has less to wait for.
+// A sync that takes longer than kQuickSync is repeated, up to kSlowSyncs times. The next sync should be quicker, since
+// less data is then unconfirmed.
 constexpr Millis kQuickSync{5};
 constexpr int kSlowSyncs = 3;
 constexpr uint64_t kSmallBacklog = uint64_t{256} << 10;
 constexpr int kFreeSetbacks = 10;
-// Above this much memory writes wait, and twice as long for each further step.
+// Writes are delayed once the backlog uses more than kFreeMemory. The delay doubles with each further kMemoryStep.
 constexpr uint64_t kFreeMemory = uint64_t{8} << 20;
 constexpr uint64_t kMemoryStep = uint64_t{2} << 20;
 
@@ -58,7 +60,7 @@ MoveStep MoveProtocol::next(Instant now, const StepResult& result) {
     case StepKind::kSync:
       return after_sync(now, done);
     case StepKind::kPrepare:
-      // An offer that is late says little: the target may have lost its copy since.
+      // Give up if the target's offer is missing or late. If it is late, the target may have lost its copy since.
       if (!done || now > step_.until + kPoll) return give_up_switch(now);
       return {StepKind::kHandOver, Hold::kAll, now + kVotersWait};
     case StepKind::kHandOver:
@@ -87,7 +89,8 @@ MoveStep MoveProtocol::after_send(Instant now, const StepResult& result) {
   return step_.hold == Hold::kWrites ? MoveStep{StepKind::kRest, Hold::kNone, now + kRest} : send_step(now);
 }
 
-// Writers are not slowed down for a switch that has to wait anyway.
+// Sets how long writes wait during the next send. A backlog that does not shrink delays writes only if nothing else
+// holds up the switch.
 void MoveProtocol::pace(const StepResult& result) {
   throttle_ = Micros(0);
   if (result.blocked) return;

@@ -1,9 +1,10 @@
-// The source's course through one move of slots, as a pure state machine. A driver performs each step and reports its
-// result: migration/slot_move.cc with sockets and keys, and the simulator with a model of both.
+// The steps that the source takes in one slot move, as a pure state machine. A driver performs each step and reports
+// the result. The real driver is migration/slot_move.cc; the simulator has its own, with modelled sockets and keys.
 //
-// The source serves while it copies. When little is left and the target's replicas follow, it tries the switch: all
-// commands on the slots wait, the rest is sent, and the target offers a claim. A switch that takes too long is given
-// up, and tried again with more time. Writers that outrun the copy are slowed down, so a move ends at any rate.
+// The source keeps serving while it copies. When little is left and the target's replicas keep up, the source tries the
+// *switch*: it holds all commands on the slots and sends the rest, and the target offers a claim. If the switch takes
+// too long, the source gives up and retries with more time. Writers that outrun the copy are slowed down, so a move
+// ends at any write rate.
 #pragma once
 
 #include <cstdint>
@@ -15,34 +16,34 @@ namespace guccho::cluster {
 
 struct MoveStep {
   enum class Kind : uint8_t {
-    kOpen,      // the target begins to take copies
-    kSend,      // keys, and changes of keys
+    kOpen,      // the target gets ready to receive keys
+    kSend,      // the source sends keys, and later changes to them
     kRest,      // clients that waited get their turn
     kSave,      // the target's shard puts the copy into its snapshot files
     kSync,      // the target's shard confirms all that was sent
-    kPrepare,   // the same, and the target offers a claim
+    kPrepare,   // like kSync, and the target also offers a claim
     kHandOver,  // the voters decide on the claim
-    kFinish,    // the slots are the target's: the source deletes its keys
+    kFinish,    // the target owns the slots now: the source deletes its keys
     kAbort,     // no claim was made: the target deletes its copy
-    kLeave,     // the claim has failed: the target finds that out itself
+    kLeave,     // the claim has failed: the source just stops, and the target notices by itself
     kEnd,
   };
-  // The commands on the moving slots that wait during the step.
+  // Says which commands on the moving slots must wait during the step.
   enum class Hold : uint8_t { kNone, kWrites, kAll };
 
   Kind kind = Kind::kOpen;
   Hold hold = Hold::kNone;
-  Instant until{};  // the step reports kMore by then
+  Instant until{};  // the deadline: an unfinished step then reports kMore
 };
 
 struct StepResult {
   enum class Kind : uint8_t { kDone, kMore, kFailed };
   Kind kind = Kind::kDone;
-  // Of kSend. It is done when nothing is left to send.
+  // Only a kSend step sets the fields below. That step reports kDone when nothing is left to send.
   bool scanned = false;  // each key has been sent once
-  bool blocked = false;  // it waits for something other than the link
+  bool blocked = false;  // sending waits for something other than the connection
   uint64_t backlog = 0;  // bytes of changes that are left to send
-  uint64_t memory = 0;   // that the source spends on them
+  uint64_t memory = 0;   // bytes of memory that the backlog uses on the source
 };
 
 class MoveProtocol {
@@ -51,7 +52,7 @@ class MoveProtocol {
 
   const MoveStep& step() const { return step_; }
   void advance(Instant now, const StepResult& result);
-  // The next advance() ends the move, unless the voters have been asked.
+  // Makes the next advance() abort the move. Has no effect once the voters have been asked.
   void cancel() { cancelled_ = true; }
 
  private:
@@ -70,8 +71,8 @@ class MoveProtocol {
   int slow_syncs_ = 0;
   Micros switch_time_;
   std::optional<uint64_t> last_backlog_;
-  int setbacks_ = 0;    // sends after which the backlog was no smaller
-  Micros throttle_{0};  // for so long writes wait during the next send
+  int setbacks_ = 0;    // counts the sends that did not shrink the backlog
+  Micros throttle_{0};  // how long writes wait during the next send
 };
 
 }  // namespace guccho::cluster

@@ -13,7 +13,7 @@ namespace {
 
 using Server = PeerVersion::Server;
 
-// A number that does not fit its byte gives no release, which is better than a wrong one.
+// Returns an empty release if a number is malformed or above 255. No release is better than a wrong one.
 bus::Release parse_release(std::string_view text) {
   bus::Release release;
   const char* at = text.begin();

@@ -1,4 +1,4 @@
-// The server and the version that a member runs, as the headers of its bus messages tell them.
+// Says which server and which version a member runs, according to the headers of its bus messages.
 #pragma once
 
 #include <cstdint>
@@ -17,14 +17,15 @@ struct PeerVersion {
   };
 
   Server server = Server::kUnknown;
-  // Of Guccho only. The dialect says which messages and commands the member knows; the release is for administrators.
+  // These two are set only for Guccho. The dialect says which messages and commands the member knows. The release is
+  // shown to administrators.
   uint8_t dialect = 0;
   bus::Release release = {};
 
   bool is_known() const { return server != Server::kUnknown; }
   bool is_guccho() const { return server == Server::kGuccho; }
   bool is_valkey() const { return server == Server::kValkey; }
-  // The member is known to lack the features of bus::OwnHeader::kOneServerVersion.
+  // True if the member is known to lack the features of bus::OwnHeader::kOneServerVersion.
   bool is_older() const { return is_known() && dialect < bus::OwnHeader::kOneServerVersion; }
   bool knows_claims() const { return dialect >= bus::OwnHeader::kClaimVersion; }
   bool knows_healing() const { return dialect >= bus::OwnHeader::kHealingVersion; }
@@ -32,7 +33,7 @@ struct PeerVersion {
   bool knows_health_notes() const { return knows_histories(); }
   bool lacks_hybrid_search() const { return is_known() && release.major == 0 && release.minor < 5; }
   bool lacks_healing() const { return is_known() && !knows_healing(); }
-  // A silent member does not count: its silence must not switch the confirmation of claims off.
+  // False for a member that has sent nothing yet. Otherwise mere silence would stop voters from confirming claims.
   bool lacks_claims() const { return is_known() && !knows_claims(); }
 
   friend bool operator==(const PeerVersion&, const PeerVersion&) = default;
@@ -41,7 +42,7 @@ struct PeerVersion {
 PeerVersion own_version();
 PeerVersion sender_version(const bus::Header& header);
 
-// "guccho-0.2.0"; "guccho" for a release that does not tell its number; "redis", "valkey" or "unknown".
+// Returns a text like "guccho-0.2.0", or "guccho" if the release is unknown, or "redis", "valkey" or "unknown".
 std::string print_version(const PeerVersion& version);
 
 }  // namespace guccho::cluster

@@ -11,31 +11,31 @@
 
 namespace guccho::cluster {
 
-// Code decides by the kind. The text is the error reply for a client ("ERR ..."), in Redis' words where Redis has some.
-// A Refusal is an Error, so an Answer converts to a Result for callers that only pass the text on.
+// Callers branch on `kind`. The text is the error reply for a client ("ERR ..."), in Redis' wording if Redis has one. A
+// Refusal is an Error, so an Answer converts to a Result for callers that only pass the text on.
 struct Refusal : Error {
   enum class Kind : uint8_t {
-    // The node that the request names.
+    // Problems with the node that the request names.
     kInvalidAddress,
     kUnknownNode,
     kNamesSelf,
     kPeerIsReplica,
-    kPeerInUse,  // a replica follows it
-    kPeerAlive,  // it does not look dead from here
-    // The slots that the request names.
+    kPeerInUse,  // the named node still has a replica
+    kPeerAlive,  // this node does not see the named node as failed
+    // Problems with the slots that the request names.
     kWrongOwner,
     kSlotMoving,
     kUndecided,  // an earlier move of slots may still take effect: ask again
     kSlotNotMoving,
-    // This node.
+    // Problems with this node's own state.
     kWrongRole,
     kNotEmpty,
     kEpochFixed,
     kPrimaryUnreachable,
-    kNoCopy,  // it never held its primary's data
-    kNoLoss,  // it does not wait for a takeover of lost data
+    kNoCopy,  // this replica never held its primary's data
+    kNoLoss,  // this node is not waiting for a takeover after losing its data
     kVoteNeeded,
-    kMayLoseWrites,  // that `acknowledge replica` has promised to keep
+    kMayLoseWrites,  // the request could lose writes that `acknowledge replica` promised to keep
     kLoading,
     kStateNotSaved,
     kStopping,

@@ -1,4 +1,4 @@
-// A peer without an address has the flag noaddr, as in Redis.
+// Clears each peer's address and sets its `noaddr` flag, as Redis does for a peer without an address.
 #include "node/cluster/saved_addresses.h"
 
 #include "node/cluster/persisted.h"

@@ -8,7 +8,8 @@
 
 namespace guccho::cluster {
 
-// The peers stay members. The node reaches one again after a MEET, or when that peer calls.
+// Returns the text without the addresses. The peers stay members: this node reaches a peer again after a MEET, or when
+// that peer connects.
 Result<std::string> without_saved_addresses(std::string_view nodes_conf);
 
 }  // namespace guccho::cluster

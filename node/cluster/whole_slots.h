@@ -1,13 +1,14 @@
-// What the core of one node says about slots that move as a whole, and the runtime of another reads.
+// Reply texts for moves of whole slots. The core produces them, and the runtime of the move's source reads them.
 #pragma once
 
 #include <string_view>
 
 namespace guccho::cluster {
 
-// The refusal to receive a slot begins so, and names it, when SETSLOT has opened that slot here: some keys may be here.
+// A target refuses a slot with this prefix and the slot's number if SETSLOT is already importing that slot. Some of the
+// slot's keys may then be on the target.
 inline constexpr std::string_view kOpenSlot = "OPENSLOT ";
-// The answer to LeaveSlots when the switch is to be confirmed by the voters. With "OK", it is that of older releases.
+// LeaveSlots returns this if the voters must confirm the switch. "OK" means the unconfirmed switch of older releases.
 inline constexpr std::string_view kConfirmedSwitch = "CONFIRMED";
 
 }  // namespace guccho::cluster

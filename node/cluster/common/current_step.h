@@ -23,27 +23,27 @@ inline Instant just_after(Instant time) {
 
 struct CurrentStep {
   Rng rng;
-  const uint32_t incarnation = static_cast<uint32_t>(rng.next()) | 1U;  // of this process
+  const uint32_t incarnation = static_cast<uint32_t>(rng.next()) | 1U;  // a random, nonzero ID of this process
   Instant now{};
   UnixMillis wall{};
-  std::optional<Instant> started = {};  // the first step
+  std::optional<Instant> started = {};  // the time of the first step
 
   ViewChanges changes = {};
   MessageStats stats = {};
   std::vector<Effect> promises = {};
   Effects fx = {};
-  std::shared_ptr<const View> view = {};  // the last one that was published
+  std::shared_ptr<const View> view = {};  // the last published view
 
-  // The effect waits until the files of this step are on disk.
+  // Queues an effect that is performed only after this step's file writes are on disk.
   void emit(Effect effect) { promises.push_back(std::move(effect)); }
-  // The effect promises nothing.
+  // Queues an effect that depends on no saved state, and so does not wait for the disk.
   void act(Effect effect) { fx.immediate.push_back(std::move(effect)); }
   void log(LogLevel level, std::string text) { act(LogLine{.level = level, .text = std::move(text)}); }
   void notice(std::string text) { log(LogLevel::kNotice, std::move(text)); }
   void count(const char* name) { act(Count{.name = name}); }
   void mark(Mark branch) { fx.marks.set(static_cast<size_t>(branch)); }
   void changed(Urgency urgency) { changes.note(urgency); }
-  // Ignores a time that has come, since this step does all that is due.
+  // Asks for another step at `time`, unless that time has already come: this step does all work that is due.
   void wake_at(Instant time) {
     if (time > now && (!fx.wake_at || time < *fx.wake_at)) fx.wake_at = time;
   }

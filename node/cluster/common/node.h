@@ -1,4 +1,4 @@
-// What gossip says about one node. Only NodeTable can change it, and each protocol keeps the rest in a PerNode.
+// What gossip says about one node. Changes go through NodeTable. Protocols keep other per-node state in a PerNode.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +28,7 @@ struct Node {
 
   // --- where it is ---
   Address address;
-  bool ports_confirmed = false;  // see NodeView
+  bool ports_confirmed = false;  // the node itself has announced its ports since this process started
   std::string hostname;
   bus::ClientAddress client;
   std::string zone;
@@ -36,11 +36,11 @@ struct Node {
 
   // --- its shard ---
   NodeId shard_id;
-  // The slot owner that led its shard when this process started. This tells shards apart until their IDs are heard.
+  // The slot owner that led the node's shard when this process started. Tells shards apart until we hear their IDs.
   NodeId primary_at_start;
   const Node* primary = nullptr;      // null for a primary, and for a replica whose primary is unknown
   std::vector<const Node*> replicas;  // ascending by ID
-  uint32_t replicas_gained = 0;       // counts each node that has begun to follow it
+  uint32_t replicas_gained = 0;       // grows each time a node becomes a replica of this one
   ConfigEpoch config_epoch;
   uint16_t slot_count = 0;
 
@@ -68,7 +68,7 @@ struct Node {
   bool failed() const { return has(bus::kFlagFail); }
   bool owns_slots() const { return slot_count > 0; }
   bool is_guccho() const { return version.is_guccho(); }
-  // This includes Valkey. A node that has been silent since this process started is neither Guccho nor Redis.
+  // True for Redis and Valkey. A node that has sent nothing since this process started is neither Guccho nor Redis.
   bool is_redis() const { return has_spoken && !is_guccho(); }
   const Node& shard_primary() const { return is_replica() && primary != nullptr ? *primary : *this; }
 };
@@ -90,12 +90,12 @@ inline bool are_of_one_shard(const Node& a, const Node& b) {
          (!a.shard_id.is_null() && a.shard_id == b.shard_id);
 }
 
-// An older node would take a joint list for a plain one.
+// True if `n` understands the voter list. An older release would mistake a joint list for a plain one.
 inline bool can_read(const Node& n, const bus::VoterList& list) {
   return !list.joint || n.version.knows_healing();
 }
 
-// Heartbeats name a node by the first 64 bits of its ID.
+// Returns the first 64 bits of the ID. Heartbeats use this short form to name a move's target, for example.
 inline uint64_t short_name(const NodeId& id) {
   return timelines::name_of(id.view()).value;
 }

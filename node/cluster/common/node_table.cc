@@ -13,7 +13,7 @@ void insert_sorted(std::vector<const Node*>& nodes, const Node* node) {
 
 }  // namespace
 
-// As in Redis, FAIL survives a restart and PFAIL does not.
+// Loads the saved nodes. As in Redis, the FAIL flag survives a restart and PFAIL does not.
 NodeTable::NodeTable(CurrentStep& step, const PersistedData& stored) : step_(step) {
   for (const PersistedNode& p : stored.conf.nodes) {
     Node& n = add(p.id, static_cast<uint16_t>(p.flags & ~(bus::kFlagPfail | bus::kFlagHandshake | bus::kFlagMeet)));
@@ -57,7 +57,7 @@ bool NodeTable::has_peers() const {
 std::vector<const Node*> NodeTable::shard_peers(const Node& primary) const {
   std::vector<const Node*> peers;
   for (const Node* n : order_) {
-    // A former primary that has not heard of its successor keeps its replicas.
+    // For a replica, compare its primary's shard ID: the replica may still follow a former primary of this shard.
     const Node& head = primary_or_self(*n);
     const bool same_shard = !head.shard_id.is_null() && head.shard_id == primary.shard_id && !n->owns_slots();
     if (n != &primary && (&head == &primary || same_shard)) peers.push_back(n);
@@ -121,7 +121,8 @@ void NodeTable::rename(const Node& node, const NodeId& id) {
   step_.changes.note_membership();
 }
 
-// The flag MigrateTo lets replicas of other shards move to the primary once it has no working replica.
+// Also updates the MigrateTo flag of the old and the new primary. The flag lets replicas of other shards move to a
+// primary that has no working replica left.
 void NodeTable::set_primary_of(const Node& replica, const Node* primary) {
   if (replica.primary == primary) return;
   if (replica.primary != nullptr) {
@@ -142,7 +143,7 @@ void NodeTable::set_primary_of(const Node& replica, const Node* primary) {
 void NodeTable::make_primary(const Node& node) {
   if (node.is_primary()) return;
   if (node.primary != nullptr) {
-    // One of the two nodes may have been silent since this process started.
+    // If either node's shard ID is unknown, copy the other's. We may not have heard from one of them since we started.
     if (node.shard_id.is_null()) set_shard_id(node, node.primary->shard_id);
     if (node.primary->shard_id.is_null()) set_shard_id(*node.primary, node.shard_id);
     set_primary_of(node, nullptr);

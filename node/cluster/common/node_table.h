@@ -1,4 +1,4 @@
-// The known nodes. The table hands out only const nodes, so each change passes one of its methods.
+// Holds the known nodes. The table hands out only const nodes, so every change goes through one of its methods.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,7 @@ class NodeTable {
  public:
   NodeTable(CurrentStep& step, const PersistedData& stored);
 
-  // The nodes ascend by ID. They include this node and the nodes in a handshake.
+  // Iterates over the nodes in ascending order of ID, including this node and the nodes in a handshake.
   auto begin() const { return order_.begin(); }
   auto end() const { return order_.end(); }
   size_t size() const { return order_.size(); }
@@ -29,10 +29,10 @@ class NodeTable {
   const Node& self() const { return *self_; }
   bool contains(const NodeId& id) const { return by_id_.contains(id); }
   const Node* find(const NodeId& id) const;
-  // Like find(), but it leaves out a node in a handshake, whose ID is made up.
+  // Like find(), but returns null for a node in a handshake, whose ID is only a placeholder.
   const Node* find_member(const NodeId& id) const;
   bool has_peers() const;
-  // Returns the least time between two tasks that visit all nodes, such as making a view.
+  // Returns the minimum pause between two runs of a task that visits all nodes, such as building a view.
   Micros pace() const { return Micros(500) * static_cast<int64_t>(size()); }
 
   // Returns the primary's replicas, and the former primaries of its shard that do not follow it yet.
@@ -41,29 +41,29 @@ class NodeTable {
   // Returns the slot owner that has taken the primary's place, or null.
   const Node* successor_of(const Node& primary) const;
 
-  // --- Roles changes these ---
+  // --- roles and shards, mainly for the `Roles` class ---
   void set_primary_of(const Node& replica, const Node* primary);
   void make_primary(const Node& node);
   void make_replica(const Node& node);
   void set_shard_id(const Node& node, const NodeId& id) { edit(node).shard_id = id; }
-  // --- SlotOwnership changes these ---
+  // --- epochs and slots, mainly for the `SlotOwnership` class ---
   void set_config_epoch(const Node& node, ConfigEpoch epoch) { edit(node).config_epoch = epoch; }
   void count_slots(const Node& node, int gained) {
     edit(node).slot_count = static_cast<uint16_t>(node.slot_count + gained);
   }
-  // --- FailureDetector changes this ---
+  // --- health, for the `FailureDetector` class ---
   void set_health(const Node& node, Health health) { change_flags(node, kUnreachable, std::to_underlying(health)); }
-  // Another process has taken the node's ID.
+  // Drops the history that the node last sent. Called when another process has taken over the node's ID.
   void forget_history(const Node& node) { edit(node).told = {}; }
 
-  // Returns true if nodes.conf lacks a node.
+  // True if a node was added or renamed since nodes.conf was last saved.
   bool has_unsaved() const { return has_unsaved_; }
   void note_saved() { has_unsaved_ = false; }
 
   // Makes the next tick visit the node.
   void touch(const Node& node) { visits_[entries_[node.index]->visit].at = Instant::min(); }
   void touch_all();
-  // `visit` returns the time of the node's next visit. It must not add or remove a node.
+  // Calls `visit` for each node that is due. `visit` returns the node's next due time. It must not add or remove nodes.
   template <class Visitor>
   void visit_due(Visitor visit) {
     for (Visit& next : visits_) {
@@ -76,7 +76,7 @@ class NodeTable {
  private:
   friend class Membership;  // It adds and removes nodes, and stores what they say about themselves.
 
-  // IDs are random, so their first characters spread well.
+  // Hashes only the first 16 characters, which is enough because IDs are random.
   struct Hash {
     size_t operator()(const NodeId& id) const {
       uint64_t words[2];

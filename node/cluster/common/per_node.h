@@ -1,4 +1,4 @@
-// One protocol's state for each node. A node that the protocol has not touched has the default value.
+// Holds one protocol's state for each node. A node's state has the default value until the protocol changes it.
 #pragma once
 
 #include <array>

@@ -8,8 +8,11 @@
 
 namespace guccho::cluster {
 
-// When a view must be published for a change. kSoon means at once, but no sooner than NodeTable::pace() after the last
-// view.
+// Says how soon a change must appear in a published view:
+//   kRefresh: once the last view is Config::view_refresh old.
+//   kTick:    at the first tick that is at least NodeTable::pace() after the last view.
+//   kSoon:    as soon as NodeTable::pace() has passed since the last view.
+//   kNow:     in this step.
 enum class Urgency { kNone, kRefresh, kTick, kSoon, kNow };
 
 class ViewChanges {
@@ -18,14 +21,14 @@ class ViewChanges {
     urgency_ = std::max(urgency_, urgency);
     version_ += urgency >= Urgency::kTick ? 1 : 0;
   }
-  // The next view needs a new slot table.
+  // Records that the next view needs a new slot table.
   void note_topology() { topology_ = true; }
   void note_slot(Slot slot, Urgency urgency) {
     slots_.insert(slot);
     note_topology();
     note(urgency);
   }
-  // A node came or went, so the positions of nodes in the view change.
+  // Records that a node was added, removed or renamed, which shifts the positions of nodes in the view.
   void note_membership() {
     topology_ = membership_ = true;
     note(Urgency::kTick);
@@ -36,7 +39,8 @@ class ViewChanges {
   bool has_membership() const { return membership_; }
   const SlotSet& slots() const { return slots_; }
 
-  // Grows with each change that can affect the Census.
+  // Returns a counter that grows with each change of urgency kTick or higher. The `Voters` class recomputes its cached
+  // `Census` when the counter changes.
   uint64_t version() const { return version_; }
   void view_built() {
     topology_ = membership_ = false;

@@ -1,4 +1,4 @@
-// Passes each event to the protocols that it concerns, in a fixed order. It makes no decision of its own.
+// Passes each event to the protocols that it concerns, in a fixed order. The dispatcher makes no decisions itself.
 #pragma once
 
 #include <vector>
@@ -14,11 +14,11 @@ class Dispatcher : Context {
  public:
   explicit Dispatcher(Core& core) : Context(core), views_(core) {}
 
-  // Gives each protocol its part of the two files, and makes the first view.
+  // Gives each protocol its part of nodes.conf and the state file, and builds the first view.
   void restore(const PersistedData& stored);
-  // Handles one event, and leaves the effects in the current step. A ConfigChanged changes `config`.
+  // Handles one event, and collects the effects in `step_`. A ConfigChanged event overwrites `config`.
   void run_step(const Event& event, Config& config);
-  // Checks the invariants that are too costly for each step of a real node.
+  // Checks the invariants that are too costly to check in a real node. The simulators call this after each step.
   void audit() const;
 
  private:

@@ -63,11 +63,12 @@ void Dispatcher::on_heartbeat(const MessageReceived& e) {
   const Node* sender = find_peer(h.sender);
   const bool is_first_answer = sender != nullptr && !failures_->has_answered(*sender) && h.type == kPong;
   if (sender != nullptr) on_heartbeat_of_peer(*sender, e);
-  // A stranger's entries count only in a MEET, which an administrator has ordered. The entries come after the
-  // extensions, so a node that the sender has forgotten is not learned back.
+  // Accept a stranger's gossip only in a MEET, since an administrator ordered that MEET. Gossip is handled after the
+  // extensions, so that we do not add back a node that the sender has forgotten.
   if (sender != nullptr || h.type == kMeet) on_entries(sender, body.gossip);
   if (sender != nullptr) gossip_->on_heartbeat(*sender, *e.message);
-  // The first PING had no timeline history. A restarted primary must hear that history before this replica syncs.
+  // Ping our primary again after its first answer, since our first PING carried no timeline history. A restarted
+  // primary must know our history before we sync from it.
   if (is_first_answer && sender == self_->primary && sender->version.knows_histories()) gossip_->send_ping(*sender);
   if (h.type == kPong) return;
   if (sender != nullptr || h.type == kMeet) return gossip_->send_pong(e.link, sender, body);
@@ -91,7 +92,8 @@ void Dispatcher::on_heartbeat_of_peer(const Node& sender, const MessageReceived&
   if (is_current) {
     roles_->on_heartbeat(sender, h);
     slots_->on_heartbeat(sender, h);
-    // The sender's elections up to this epoch are over. If it won one, its slots have just said so.
+    // The sender is not a candidate, so its elections up to this epoch are over. If the sender won one, we have just
+    // learned that from the slots in this heartbeat.
     if (!h.own || !h.own->stands) {
       acceptor_->close_votes(sender.id, h.current_epoch);
       moves_->close_votes(sender.id, h.current_epoch);
@@ -165,7 +167,8 @@ void Dispatcher::on_body(const Node& sender, const bus::Message& m) {
   }
 }
 
-// The ledger comes first, so that each protocol also judges by what the sender knows.
+// Applies the sender's ledger (the owners, claims and votes that it knows) before the message itself, so that each
+// protocol decides with the sender's knowledge too.
 void Dispatcher::on_claim_message(const Node& sender, const bus::Message& m) {
   using enum bus::ClaimBody::Step;
   const auto& body = std::get<bus::ClaimBody>(m.body);

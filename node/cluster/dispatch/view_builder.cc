@@ -1,4 +1,4 @@
-// A view costs O(nodes), so only an urgent change is published at once.
+// Builds and publishes views. Building a view costs O(nodes), so only an urgent change is published at once.
 #include "node/cluster/dispatch/view_builder.h"
 
 #include "node/cluster/acceptor/acceptor.h"
@@ -45,7 +45,7 @@ NodeView ViewBuilder::view_of(const Node& node) const {
   return v;
 }
 
-// While the nodes keep their positions, only the changed slots of the last table are looked at.
+// Builds the slot table. If the set of nodes is unchanged, copies the last table and updates only the changed slots.
 std::shared_ptr<const SlotTable> ViewBuilder::slot_table() const {
   auto table = std::make_shared<SlotTable>();
   const auto update = [&](Slot s) {
@@ -115,7 +115,8 @@ void ViewBuilder::publish_if_due(bool is_tick) {
   if (!is_due) return;
   build();
   step_->changes.view_published();
-  // A view that takes a role or a slot away must be in force before anything that follows from it.
+  // Publish the view before the other queued effects. If the view takes a role or a slot from this node, workers must
+  // see that before any message announces it.
   step_->promises.insert(step_->promises.begin(), PublishView{step_->view});
 }
 

@@ -1,7 +1,7 @@
 // Keeps track of each peer's messages and answers.
 //
-// The first node that misses a primary's answer makes all judges ask at once, so their timeouts end together. A peer
-// that sends messages but answers no PING is suspected too.
+// The first node to notice that a primary's answer is late tells the judges. They all ping the primary at once, so
+// their timeouts expire together. A peer that sends messages but answers no PING is suspected too.
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
@@ -10,10 +10,10 @@
 namespace guccho::cluster {
 namespace {
 
-// An answer is late after 1/20 of the node timeout, and after at least four round trips.
+// An answer is late after 1/20 of the node timeout or four round trips, whichever is longer.
 constexpr int kLateShare = 20;
 constexpr int kLateRoundTrips = 4;
-// A judge believes a reported delay up to 1/8 of the node timeout.
+// When another node reports a late answer, a judge counts at most 1/8 of the node timeout as already waited.
 constexpr int kBelievedShare = 8;
 constexpr Millis kClockSlack{500};  // as in Redis
 constexpr Millis kStaleBurst{100};
@@ -31,31 +31,35 @@ void FailureDetector::note_ping(const Node& peer) {
   await_answer(peer);
 }
 
-// The wait goes on if it began before this attempt. Otherwise it begins anew with the link's first PING.
+// Restarts the wait for an answer with the new link's first PING, unless the wait began before the attempt to connect.
 void FailureDetector::on_link_open(const Node& peer, Instant attempt_began) {
   if (awaited_since(peer) >= attempt_began) peers_[peer].awaited_since.reset();
 }
 
-// A primary may have served for all the time in which this node did not watch it.
+// Called when this node starts watching the peer again. Assume that the peer served until now, since we cannot know
+// otherwise.
 void FailureDetector::note_watched(const Node& peer) {
   if (served_at(peer)) peers_[peer].served_at = now();
 }
 
 void FailureDetector::note_serving(const Node& primary) {
   Peer& peer = peers_[primary];
-  // A network that heals delivers old messages, even those of a dead sender. A living primary soon sends more.
+  // After a long silence, do not take the first burst of messages as proof that the primary serves. A healed network
+  // delivers old messages, even from a dead sender. A live primary soon sends more.
   if (peer.heard_at != Instant{} && now() - peer.heard_at > 2 * config_.node_timeout) {
     peer.stale_until = now() + kStaleBurst;
-    if (!peer.served_at) peer.served_at = peer.heard_at;  // It was elected at some time during its silence.
+    if (!peer.served_at) peer.served_at = peer.heard_at;  // It was elected at some time during the silence.
   }
   if (now() < peer.stale_until) return;
-  // The message may have waited in its socket while this process was suspended.
+  // If this process has just resumed, date the message at the start of the suspension: it may have waited in the socket
+  // since then.
   peer.served_at = has_just_resumed() ? suspended_at_ : now();
 }
 
 bool FailureDetector::has_served_within(const Node& primary, const Node& replica, Micros time) const {
   if (served_at(primary)) return now() - *served_at(primary) < time;
-  // A restarted voter has only its nodes.conf. If that lists the replica as failed, the primary went on without it.
+  // We have not heard the primary serve since we started. If nodes.conf listed the replica as failed, assume that the
+  // primary served without that replica until our start.
   return peers_[replica].failed_before_start && now() - *step_->started < time;
 }
 
@@ -66,7 +70,7 @@ void FailureDetector::on_header(const Node& sender, const bus::Header& h) {
 
 void FailureDetector::on_pong(const Node& sender) {
   Peer& peer = peers_[sender];
-  // After a repeated PING, it is unknown which one was answered.
+  // Measure the round trip only if the PING was not repeated. Otherwise we cannot tell which PING this PONG answers.
   if (peer.awaited_since == peer.last_ping_at) {
     const Micros sample = now() - peer.last_ping_at;
     round_trip_ = round_trip_.count() == 0 ? sample : (round_trip_ * 7 + sample) / 8;
@@ -80,7 +84,7 @@ void FailureDetector::on_pong(const Node& sender) {
   trust_again(sender);
 }
 
-// If the peer has recently answered another node, this node can put its own PING off.
+// Learns from a gossip entry when the peer last answered another node. A recent answer postpones our own next PING.
 void FailureDetector::learn_answer_time(const Node& peer, const bus::Gossip& entry) {
   Peer& known = peers_[peer];
   const UnixMillis wall{std::chrono::seconds(entry.pong_received_s)};
@@ -94,7 +98,8 @@ void FailureDetector::on_sign_of_life(const Node& sender) {
   peers_[sender].only_sends_since.reset();
 }
 
-// The timeout still runs from the peer's last message to this node, if that is later.
+// Pings the peer unless we already await its answer, and backdates the wait by up to `delay`. The timeout still starts
+// no earlier than the peer's last message to this node.
 void FailureDetector::ask_now(const Node& peer, Micros delay) {
   if (!peer.is_peer() || !links_->is_open(peer)) return;
   if (!awaited_since(peer)) gossip_->send_ping(peer);
@@ -116,7 +121,8 @@ void FailureDetector::spread_late_answer(const Node& peer) {
   const auto delay = std::chrono::floor<Millis>(now() - silent_since(peer));
   const bool is_of_shard = are_of_one_shard(*self_, peer);
   const bool tells = is_slot_owner(peer) && spreads_news_of(peer);
-  // This primary may be the node that is cut off. It must notice that as soon as the voters do.
+  // A slot owner also pings the judges, since it may itself be the node that is cut off. It must notice that as early
+  // as the voters do.
   const bool asks = is_slot_owner(*self_) && (!gossip_->is_flat() || voters_->is_voter(peer) || is_of_shard);
   for (const Node* judge : *nodes_) {
     if (judge == &peer || !voters_->is_judge(*judge)) continue;
@@ -134,14 +140,15 @@ void FailureDetector::on_ping(const Node& sender, LinkId link) {
   check_only_sends(sender, link);
 }
 
-// A peer may put its PINGs off for seconds. Its other messages then stand for them.
+// Checks on other messages too whether the peer sends without answering, since its next PING may be seconds away.
 void FailureDetector::on_other_message(const Node& sender, LinkId link) {
   const Peer& peer = peers_[sender];
   if (peer.awaited_since && now() - std::max(*peer.awaited_since, peer.asked_us_at) > timeout() / 4)
     check_only_sends(sender, link);
 }
 
-// The sender is warned one timeout before it is suspected, so that it stops serving before it can be replaced.
+// Handles a peer that sends messages but does not answer our PINGs. Warns the peer after one timeout and suspects it
+// after two, so that it stops serving before it can be replaced.
 void FailureDetector::check_only_sends(const Node& sender, LinkId link) {
   Peer& peer = peers_[sender];
   const bool has_paused = now() - std::exchange(peer.asked_us_at, now()) > timeout();
@@ -166,7 +173,7 @@ void FailureDetector::visit(const Node& peer) {
 Instant FailureDetector::plan_next_visit(const Node& peer) {
   Instant at = answer_late_at(peer);
   if (timeout() != config_.node_timeout)
-    at = std::min<Instant>(at, now() + config_.node_timeout / 2);  // It may shrink.
+    at = std::min<Instant>(at, now() + config_.node_timeout / 2);  // Look again soon: the timeout may shrink.
   if (!awaited_since(peer) || is_openly_suspected(peer) || peer.has(bus::kFlagFail | bus::kFlagHandshake)) return at;
   const Instant timeout_at = just_after(silent_since(peer) + timeout_for(peer));
   if (now() < timeout_at - kTickPeriod) return std::min<Instant>(at, timeout_at - kTickPeriod);

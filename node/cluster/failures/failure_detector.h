@@ -2,9 +2,10 @@
 //
 // States:    Trusted -> Suspected (PFAIL) -> Failed (FAIL), for each peer. A *judge* is a node whose suspicion counts.
 //            A peer is Failed once this node and a majority of the judges suspect it, or once a FAIL message says so.
-// Messages:  gossip entries carry suspicions. FAIL announces an agreement. Health notes tell of late answers.
-// Saved:     nodes.conf keeps FAIL.
-// Waits:     a peer's answer ends a suspicion. It ends FAIL too, but for a slot owner only after two node timeouts.
+// Messages:  gossip entries carry suspicions. FAIL says that the judges agree. Health notes report late answers.
+// Saved:     the FAIL flag, in nodes.conf.
+// Waits:     a peer's answer ends a suspicion. An answer also ends FAIL, but a slot owner stays Failed for at least
+//            two node timeouts.
 #pragma once
 
 #include <algorithm>
@@ -24,20 +25,20 @@ class FailureDetector : Context {
   using Context::Context;
 
   // --- what this node has observed of a peer ---
-  // Returns the time of its last message, or zero.
+  // Returns the time of the peer's last message, or zero.
   Instant heard_at(const Node& peer) const { return peers_[peer].heard_at; }
-  // Returns the time of its last message on a link that it has opened.
+  // Returns the time of the peer's last message on a link that the peer opened.
   Instant heard_inbound_at(const Node& peer) const { return peers_[peer].heard_inbound_at; }
   // Returns the time of the oldest unanswered PING or attempt to connect.
   std::optional<Instant> awaited_since(const Node& peer) const { return peers_[peer].awaited_since; }
-  // An answer must be awaited.
+  // Returns when the peer's current silence began. Requires that awaited_since(peer) has a value.
   Instant silent_since(const Node& peer) const { return std::max(*awaited_since(peer), heard_at(peer)); }
   Instant last_ping_at(const Node& peer) const { return peers_[peer].last_ping_at; }
-  // Returns the time of its last PONG, to this node or to another one.
+  // Returns the time of the peer's last PONG, whether to this node or (according to gossip) to another.
   std::optional<Instant> answered_at(const Node& peer) const { return peers_[peer].answered_at; }
-  // Returns true if it has answered a PING of this process.
+  // True if the peer has answered a PING since this process started.
   bool has_answered(const Node& peer) const { return peers_[peer].has_answered; }
-  // The peer says that this node does not answer it, so it may vote against this node.
+  // True if the peer has warned us that its PINGs get no answer. Such a peer may vote to replace this node.
   bool lacks_our_answer(const Node& peer) const { return peers_[peer].lacks_our_answer; }
   // Returns when the primary last said that it serves.
   std::optional<Instant> served_at(const Node& primary) const { return peers_[primary].served_at; }
@@ -71,21 +72,21 @@ class FailureDetector : Context {
   void on_late_answer(const HealthNote& note);
   void on_no_answer(const Node& sender);
   void visit(const Node& peer);
-  // Also asks for a step at the very end of a timeout that is near.
+  // Returns when to visit the peer next. If the peer's timeout expires within a tick, also asks to be woken right then.
   Instant plan_next_visit(const Node& peer);
 
   // --- timeouts (timeouts.cc) ---
-  // Returns the time that a peer has for its answer. That is the node timeout, unless a large cluster is overloaded.
+  // Returns how long a peer may take to answer: the node timeout, or longer if a large cluster forms or is overloaded.
   Millis timeout() const;
-  // Returns the silence after which the peer counts as unreachable here. It is at most timeout().
+  // Returns how long the peer may be silent before this node treats it as unreachable. Never more than timeout().
   Millis timeout_for(const Node& peer) const;
   // Returns for how long a judge tries to connect to a client port.
   Millis probe_timeout() const;
   // Returns the time after which an unanswered request to the voters is repeated.
   Micros repeat_period(Millis shortest) const;
-  // Returns the mean over all peers, or zero.
+  // Returns the moving average of the PING round trips to all peers, or zero before the first answer.
   Micros round_trip() const { return round_trip_; }
-  // Notices that this process has not run for a while.
+  // Called at the start of each step, to detect that this process was suspended.
   void begin_step();
   Instant resumed_at() const { return resumed_at_; }
   bool has_just_resumed() const { return now() < resumed_at_ + config_.node_timeout / 2; }
@@ -93,7 +94,7 @@ class FailureDetector : Context {
  private:
   struct Trusted {};
   struct Suspected {
-    bool is_private = false;  // A private suspicion is not gossiped, and does not count towards FAIL.
+    bool is_private = false;  // if true, the suspicion is not gossiped and does not count towards FAIL
   };
   struct Failed {
     Instant at{};
@@ -115,13 +116,13 @@ class FailureDetector : Context {
     std::optional<Instant> awaited_since;
     std::optional<Instant> answered_at;
     bool has_answered = false;
-    bool is_known_late = false;  // The judges have been told of the awaited answer.
+    bool is_known_late = false;  // the answer that we await has already been reported as late
     bool lacks_our_answer = false;
 
-    Instant asked_us_at{};                    // its last PING, or another message that stood for one
-    std::optional<Instant> only_sends_since;  // its first PING since this node awaits an answer
+    Instant asked_us_at{};                    // the peer's last PING, or a message that we counted as one
+    std::optional<Instant> only_sends_since;  // the peer's first PING while we await its answer
     std::optional<Instant> served_at;
-    Instant stale_until{};  // Its messages before this time may have waited in the network.
+    Instant stale_until{};  // the peer's messages that arrive before this time may be old ones
   };
 
   void set_state(const Node& peer, State state);
@@ -147,7 +148,7 @@ class FailureDetector : Context {
   size_t suspects_ = 0;
   Micros round_trip_{0};
   std::optional<Instant> last_step_;
-  // The last time in which this process did not run.
+  // The start and the end of this process's last suspension.
   Instant suspended_at_{};
   Instant resumed_at_ = Instant::min();
 };

@@ -11,7 +11,7 @@
 namespace guccho::cluster {
 namespace {
 
-// These two are in node timeouts.
+// The next two durations are multiples of the node timeout.
 constexpr int kReportValidity = 2;
 constexpr int kTimeForElection = 2;
 constexpr size_t kMaxJudgesPushed = 16;
@@ -39,12 +39,13 @@ void FailureDetector::start() {
   }
 }
 
-// All nodes notice a killed process at once. On the flat bus, only the judges and the peer's shard tell the others.
+// True if this node tells others when the peer fails. On the flat bus only the judges and the peer's shard do so,
+// because all nodes notice a killed process at the same time.
 bool FailureDetector::spreads_news_of(const Node& peer) const {
   return !gossip_->is_flat() || voters_->is_judge(*self_) || are_of_one_shard(*self_, peer);
 }
 
-// The suspect's replicas and the judges hear of a suspicion at once, so a failover does not wait for a heartbeat.
+// Sends a new suspicion to the suspect's replicas and the judges, so that a failover need not wait for a heartbeat.
 void FailureDetector::push_suspicion(const Node& suspect) {
   if (!spreads_news_of(suspect)) return;
   for (const Node* replica : suspect.replicas) {
@@ -68,7 +69,8 @@ void FailureDetector::suspect(const Node& peer, std::string_view why) {
   fail_if_agreed(peer);
 }
 
-// A peer that has never answered this process may only be starting later.
+// Suspects a Guccho peer without waiting for the timeout. Skips a peer that has not answered since this process
+// started, because that peer may still be starting.
 void FailureDetector::on_evidence_of_death(const Node& peer, std::string_view evidence) {
   if (peer.is_guccho() && has_answered(peer) && !peer.in_handshake()) suspect(peer, evidence);
 }
@@ -78,7 +80,8 @@ void FailureDetector::detect_silence(const Node& peer) {
   const Micros silence = now() - silent_since(peer);
   if (silence > timeout()) return suspect(peer, "no answer within the node timeout");
   if (silence <= timeout_for(peer) || peer.has(kUnreachable)) return;
-  // A primary that is cut off must stop serving in time. The suspicion is private, since the voters may only be slow.
+  // Suspect the peer early, so that a cut-off primary stops serving in time. Tell no other node yet: the peer may only
+  // be slow.
   set_state(peer, Suspected{.is_private = true});
   step_->changed(Urgency::kTick);
 }
@@ -144,7 +147,8 @@ void FailureDetector::on_fail_message(const Node& sender, const NodeId& about) {
   mark_failed(*peer);
 }
 
-// A slot owner stays Failed for a while, so that an election that has begun can end.
+// Called when the peer answers: clears its PFAIL or FAIL. A slot owner stays Failed for a while, so that an election in
+// progress can finish.
 void FailureDetector::trust_again(const Node& peer) {
   if (peer.pfail()) {
     set_state(peer, Trusted{});

@@ -14,14 +14,16 @@ constexpr Millis kMinSuspension{200};     // Ticks come every 100 ms.
 
 }  // namespace
 
-// If all answers are late, the machines are overloaded. Suspicions and new links would add to that load.
+// In a very large cluster, the timeout grows with the mean round trip. Slow answers from all peers mean overloaded
+// machines, and suspicions and new links would add to the load.
 Millis FailureDetector::timeout() const {
   if (!gossip_->is_very_large() || config_.node_timeout >= kMaxTimeout) return config_.node_timeout;
   if (gossip_->is_forming()) return kMaxTimeout;
   return std::clamp(std::chrono::ceil<Millis>(kRoundTripsAwaited * round_trip_), config_.node_timeout, kMaxTimeout);
 }
 
-// A primary that is cut off must stop serving before the voters can replace it.
+// A slot owner gives voters only the node timeout, even under overload. If the owner is cut off, it must stop serving
+// before the voters can replace it.
 Millis FailureDetector::timeout_for(const Node& peer) const {
   const bool guards_writes = !gossip_->is_forming() && is_slot_owner(*self_) && voters_->is_voter(peer);
   return guards_writes ? config_.node_timeout : timeout();
@@ -31,14 +33,16 @@ Millis FailureDetector::probe_timeout() const {
   return std::max(config_.node_timeout, kMinProbeTimeout);
 }
 
-// Requests that are repeated before their answers arrive would keep the voters overloaded.
+// On the flat bus, the period grows with the mean round trip. Repeating requests before their answers can arrive would
+// keep the voters overloaded.
 Micros FailureDetector::repeat_period(Millis shortest) const {
   if (!gossip_->is_flat()) return shortest;
   return std::max<Micros>(shortest, std::min<Micros>(kRoundTripsPerRepeat * round_trip_, timeout()));
 }
 
-// The peers' messages have waited in the sockets during a suspension, so that time does not count as their silence.
-// Earlier suspicions become private. Together with the old reports in the sockets, they could fail a peer that is back.
+// After a suspension of this process, do not count the gap as silence of the peers: their messages waited in our
+// sockets. Also stop gossiping and counting our earlier suspicions. Together with old reports in the sockets, those
+// suspicions could mark a recovered peer as failed.
 void FailureDetector::begin_step() {
   const Micros gap = now() - std::exchange(last_step_, now()).value_or(now());
   if (gap <= std::max(kMinSuspension, config_.node_timeout / 2)) return;

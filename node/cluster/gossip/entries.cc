@@ -1,4 +1,4 @@
-// Chooses the other nodes that a heartbeat tells of.
+// Chooses the nodes that a heartbeat gossips about.
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
@@ -10,14 +10,16 @@ namespace {
 // As in Redis, a heartbeat names a tenth of the nodes, and at least three.
 constexpr size_t kMinEntries = 3;
 constexpr size_t kEntryShare = 10;
-// An entry about an unreachable node also asks the receiver what it knows of that node.
+// The most *questions* that one function adds to a heartbeat. A question is an entry about an unreachable node: the
+// receiver's PONG answers with what the receiver knows of that node.
 constexpr size_t kMaxQuestions = 16;
 
 }  // namespace
 
 bool Gossip::is_worth_an_entry(const Node& node) const {
   if (!node.is_peer()) return false;
-  // A stranger has taken the node's address. A peer that has missed the FAIL message still needs the reports.
+  // Gossip about a node without an address (a stranger has taken it) only if the node is a failed slot owner. A peer
+  // that has missed the FAIL message still needs the failure reports.
   if (node.has(bus::kFlagNoAddr)) return node.failed() && node.owns_slots();
   return links_->has_link(node) || node.owns_slots();
 }
@@ -38,7 +40,9 @@ void Gossip::add_entry(const Node& node, Entries& entries) {
                      .plain_port = node.address.other_port});
 }
 
-// On the flat bus, a node hears the suspicions about its own shard, and a judge hears those of the other judges.
+// Adds the nodes that this node suspects. On the flat bus, a receiver gets only the suspects in its own shard, unless
+// it is a judge. A judge gets all suspects from another judge. From other senders it also gets the suspects in the
+// sender's shard, and up to kMaxQuestions more.
 void Gossip::add_suspects(const Node* to, Entries& entries) {
   if (failures_->suspects() == 0) return;
   size_t questions = 0;
@@ -66,7 +70,7 @@ Gossip::Entries Gossip::choose_entries(const Node* to) {
   return entries;
 }
 
-// These entries show the receiver of a MEET whether the sender belongs to its own cluster.
+// Adds a few slot owners to a MEET. From them, the receiver can tell whether we already belong to its cluster.
 void Gossip::add_slot_owners(Entries& entries) {
   const size_t limit = entries.size() + kMinEntries;
   for (const Node* n : *nodes_) {
@@ -74,14 +78,16 @@ void Gossip::add_slot_owners(Entries& entries) {
   }
 }
 
-// An answer is a judge's report of the failure, or the address at which this node reaches the other one.
+// Adds our entry for each node that the PING calls unreachable. The entry gives the PING's sender either our failure
+// report (which counts if we are a judge) or the address at which we reach that node.
 void Gossip::add_answers(const bus::PingBody& ping, Entries& entries) {
   for (const bus::Gossip& entry : ping.gossip) {
     if (const Node* n = (entry.flags & kUnreachable) != 0 ? nodes_->find(entry.id) : nullptr) add_entry(*n, entries);
   }
 }
 
-// A failed node may run at another address, and may not know this node's address either.
+// Adds some failed nodes, so that the receiver answers with their addresses. A failed node may be running at a new
+// address, and may not know our address either.
 void Gossip::add_questions(Entries& entries) {
   if (!is_flat_) return;
   const size_t limit = entries.size() + kMaxQuestions;

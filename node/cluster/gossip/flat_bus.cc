@@ -1,4 +1,4 @@
-// Decides whom this node watches, and notices by the digests that it has missed news.
+// Decides which peers this node watches, and compares digests to notice missed news.
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
@@ -37,12 +37,13 @@ class Digest {
   uint64_t value_ = 0xcbf29ce484222325ULL;
 };
 
-// Covers the facts that all peers know once they have heard the node. A failed node cannot be asked for them.
+// Hashes the facts about the node that every peer knows after hearing from it. For a failed node, hashes only the ID,
+// since a peer that lacks the facts cannot ask that node.
 Digest digest_of_state(const Node& node, ReplOffset offset) {
   Digest digest(node);
   if (node.failed()) return digest;
   if (node.is_primary()) return digest.add(node.config_epoch.value).add(node.slot_count);
-  // CLUSTER SLOTS lists only replicas that have an offset.
+  // Include whether the offset is zero, because CLUSTER SLOTS omits replicas with a zero offset.
   return digest.add(node.primary != nullptr ? node.primary->id.view() : "").add(offset.value != 0 ? 1 : 0);
 }
 
@@ -58,7 +59,7 @@ bool Gossip::is_near(const Node& peer) const {
 
 bool Gossip::must_watch(const Node& peer) const {
   if (!is_flat_ || !is_quiet_ || is_near(peer)) return true;
-  // A peer sends digests once it knows this node.
+  // Watch a peer that is unreachable or may not know this node yet. A peer sends digests only once it knows this node.
   if (!peers_[peer].digests || membership_->may_not_know_us(peer) || peer.has(kUnreachable)) return true;
   return peer.is_primary() && self_->is_primary() && peer.config_epoch == self_->config_epoch;
 }
@@ -67,8 +68,9 @@ void Gossip::update_watch(const Node& peer) {
   if (!std::exchange(peers_[peer].is_watched, must_watch(peer)) && is_watched(peer)) failures_->note_watched(peer);
 }
 
-// Between a voter and a node that is no voter, any message puts the next PING off, since it carries the sender's news.
-// Each of the two still tests its own link every two timeouts.
+// Returns when the next PING to the peer is due. Between a voter and a non-voter of another shard, any message from the
+// peer postpones the PING, since the message carries the peer's news. Each side still pings at least every two
+// timeouts, to test its own link.
 Instant Gossip::ping_due_after(const Node& peer, Instant answered_at) const {
   const Millis half = failures_->timeout_for(peer) / 2;
   const bool shares_exchange = is_flat_ && is_quiet_ && !peer.has(kUnreachable) &&
@@ -102,12 +104,12 @@ void Gossip::update_digests() {
   if (was_flat && (!is_flat_ || step_->changes.urgency() > Urgency::kRefresh)) nodes_->touch_all();
 }
 
-// Each of these tasks waits for nodes that may be neither voters nor in this shard.
+// True if this node must watch all peers, because some task may depend on nodes outside the voters and this shard.
 bool Gossip::has_unusual_work() const {
   const bool lacks_voters = slots_->assigned() == kSlotCount && voters_->no_automatic_failover();
   const bool doubts_voters =
       voters_->is_unsure() || lacks_voters || voters_->yields_to_rival() || !acceptor_->votes().empty();
-  // After each move, a slot is unclaimed for a moment. Only a longer time counts.
+  // Count only a slot that stays unclaimed for a whole timeout. Every move leaves slots unclaimed for a moment.
   const bool misses_owner = slots_->has_unclaimed_for(failures_->timeout());
   return moves_->is_busy() || doubts_voters || !copy_->is_loaded() || recovery_->is_awaiting_takeover() ||
          misses_owner || !leftovers_->spare().empty();
@@ -124,7 +126,8 @@ void Gossip::sweep() {
   }
 }
 
-// Two digests may differ for as long as news takes to reach both nodes and their next views.
+// Pings all unwatched nodes if the voter's state digest has differed from ours for too long. A short difference is
+// normal: news needs time to reach both nodes and to enter their next views.
 void Gossip::compare_state(const Node& voter) {
   Peer& peer = peers_[voter];
   if (!peer.digests || peer.digests->state == digests_.state) return peer.differs_since.reset();
@@ -139,7 +142,8 @@ bool Gossip::has_formed() const {
          std::ranges::all_of(*nodes_, has_role);
 }
 
-// A forming cluster is overloaded: each node connects to all others and tells them each change, and all primaries vote.
+// Decides whether a very large cluster is still forming. Such a cluster gets longer timeouts because it is overloaded:
+// each node connects to all others and tells them each change, and all primaries vote.
 void Gossip::review_forming() {
   if (is_very_large() && slots_->assigned() == 0) {
     forming_until_ = now() + kMaxFormingTime;
@@ -163,7 +167,8 @@ void Gossip::on_heartbeat(const Node& sender, const bus::Message& m) {
   if (!is_flat_) return;
   if (told) membership_->on_digests(sender);
   links_->end_pause(sender);
-  // The sender's PING may mean that it doubts its link. Then this node's link to the sender may be broken too.
+  // Ping an unwatched sender back if we have not tested our link to it lately. The sender may be pinging because it
+  // doubts its own link, and then ours may be broken too.
   const bool is_untested =
       !failures_->awaited_since(sender) && now() - failures_->last_ping_at(sender) > failures_->timeout();
   if (m.header.type == bus::MessageType::kPing && !is_watched(sender) && is_untested) send_ping(sender);

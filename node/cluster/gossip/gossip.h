@@ -1,12 +1,13 @@
-// Sends the heartbeats, by which news spreads. docs/internals/flat-bus.md has the design.
+// Sends the heartbeats that spread news through the cluster. docs/internals/flat-bus.md has the design.
 //
-// States:    on the *mesh*, each node watches all others, as in Redis. On the *flat bus* of a large cluster, a quiet
-//            node watches only its shard and the voters. To watch a peer is to send it a PING every half timeout.
-// Messages:  PING, PONG and MEET. On the flat bus, a node tells all others when its own facts change. Digests in each
-//            heartbeat show whether it has missed such news.
+// States:    to *watch* a peer is to send it a PING every half timeout. On the *mesh*, each node watches all others,
+//            as in Redis. On the *flat bus* of a large cluster, a non-voter normally watches only its shard and the
+//            voters.
+// Messages:  PING, PONG and MEET. On the flat bus, a node tells all others when its role, slots or names change.
+//            Digests in each heartbeat let the receiver notice that it has missed such news.
 // Saved:     nothing.
 // Waits:     an unanswered PING is repeated every half timeout. A cluster counts as forming for at most two minutes
-//            after its first slots.
+//            after its first slots are assigned.
 #pragma once
 
 #include <optional>
@@ -32,7 +33,7 @@ class Gossip : Context {
   void update_watch(const Node& peer);
   void update_digests();
   void tick();
-  // The other protocols have taken the heartbeat in.
+  // Called after the other protocols have processed the heartbeat.
   void on_heartbeat(const Node& sender, const bus::Message& m);
   void on_event(const LightMessages& e);
 
@@ -49,7 +50,7 @@ class Gossip : Context {
   void send_farewell(const Node& to);
   // Tells all peers of this node's new role, epoch or slots.
   void broadcast_pong();
-  // The peer gets a PING at once, or on the flat bus with the next batch.
+  // Sends the peer a PING. On the flat bus, queues the PING for the next batch of send_news().
   void push_news(const Node& to);
   void send_news();
   void ping_at_random();
@@ -60,8 +61,8 @@ class Gossip : Context {
   using Entries = std::vector<bus::Gossip>;
   struct Peer {
     bool is_watched = true;
-    uint64_t named_in = 0;                 // the last heartbeat that has an entry about it
-    std::optional<bus::Digests> digests;   // of its last heartbeat
+    uint64_t named_in = 0;                 // number of our last heartbeat that named the peer
+    std::optional<bus::Digests> digests;   // from the peer's last heartbeat
     std::optional<Instant> differs_since;  // when a voter's digest began to differ from this node's
   };
 
@@ -88,7 +89,7 @@ class Gossip : Context {
 
   PerNode<Peer> peers_;
   bool is_flat_ = false;
-  bool is_quiet_ = false;  // This node has no work for which it must hear all others.
+  bool is_quiet_ = false;  // true while has_unusual_work() is false, as of the last tick
   std::optional<Instant> forming_until_;
   bus::Digests digests_;
   uint64_t announced_facts_ = 0;

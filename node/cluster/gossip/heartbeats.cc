@@ -10,20 +10,21 @@
 namespace guccho::cluster {
 namespace {
 
-// As in Redis, a node pings the longest silent one of five random peers each second.
+// As in Redis, each second a node picks five random peers and pings the one whose last PONG is the oldest.
 constexpr int kRandomPeers = 5;
 constexpr Millis kRandomPingPeriod{1000};
-// The failure of a zone causes hundreds of suspicions at once, which then share their PINGs.
+// The pause between batches of news. A zone failure causes hundreds of suspicions at once, and batching lets one PING
+// carry many of them.
 constexpr Millis kNewsPause{10};
 
 }  // namespace
 
-// A receiver gets only the extensions that it understands, since redis-server 7.0 logs a warning for each other one.
+// Returns only the extensions that `to` understands, since redis-server 7.0 logs a warning for each unknown one.
 bus::Extensions Gossip::extensions_for(const Node* to) const {
   bus::Extensions x;
   if (to == nullptr) return x;
   const Announce& a = config_.announce;
-  // A host name in nodes.conf shows that the peer has sent an extension before this node's restart.
+  // A peer with a host name in nodes.conf understands extensions too: it sent one before this node restarted.
   if ((to->takes_extensions || to->is_guccho() || !to->hostname.empty()) && !a.hostname.empty())
     x.hostname = a.hostname;
   if (to->takes_shard_id || to->is_guccho() || to->version.is_valkey()) {
@@ -81,7 +82,8 @@ void Gossip::send_greeting(LinkId link, bus::MessageType type, const Node* to) {
   send_heartbeat(link, type, to, {});
 }
 
-// The forgotten node has no other way to learn that its subscribers get no more messages from here.
+// Tells a node that we are forgetting it. The node has no other way to learn that its subscribers will get no more
+// messages from this node.
 void Gossip::send_farewell(const Node& to) {
   if (!to.is_guccho() || !links_->is_open(to) || to.in_handshake()) return;
   bus::Extensions x = extensions_for(&to);

@@ -13,7 +13,8 @@ namespace {
 
 constexpr Millis kMinReconnectPause{100};  // as in Redis
 constexpr Millis kMaxReconnectPause{1000};
-// The pause before a distant node grows by this much for each member, which bounds the cluster's rate of attempts.
+// For a failed node that is not near (Gossip::is_near), the longest reconnect pause is this much per cluster member.
+// This limits the total rate of attempts in a large cluster.
 constexpr Millis kPausePerMember{10};
 constexpr Millis kMinHostnamePeriod{1000};
 
@@ -95,7 +96,8 @@ void Links::on_event(const LinkEstablished& e) {
   failures_->await_answer(*node);
 }
 
-// A long pause delays nothing, since a node that comes back connects by itself.
+// Returns the pause before the next attempt to connect. On the flat bus, the pause grows while the node stays failed.
+// That does not delay the node's return, since a returning node connects to us.
 Micros Links::reconnect_pause(const Node& node) const {
   if (!gossip_->is_flat() || !node.failed()) return kMinReconnectPause;
   const Micros longest =
@@ -117,18 +119,20 @@ void Links::on_event(const LinkLost& e) {
   if (node == nullptr) return;
   detach(*node);
   failures_->await_answer(*node);
-  // If the process has ended, its kernel refuses this attempt at once.
+  // Reconnect at once after a reset. If the peer's process has died, the refused connection tells us so quickly.
   if (e.reset) open(*node);
 }
 
-// A node that has not answered for the node timeout may have moved, so some attempts go to its host name.
+// Returns when to try the node's host name instead of its IP. A node that has not answered for the node timeout may
+// have moved.
 Instant Links::hostname_due_at(const Node& node) const {
   if (node.hostname.empty() || node.in_handshake() || !failures_->awaited_since(node)) return Instant::max();
   const Micros period = std::max(config_.node_timeout, kMinHostnamePeriod);
   return std::max(*failures_->awaited_since(node) + config_.node_timeout, peers_[node].hostname_tried_at + period);
 }
 
-// The connection to a silent peer may be broken. So a new one is tried after half of the timeout, before a suspicion.
+// Returns when the link counts as stuck and is replaced. A peer may be silent only because the link is broken, so we
+// try a new link after half the timeout, before we would suspect the peer.
 Instant Links::stuck_at(const Node& node) const {
   if (!has_link(node) || (is_open(node) && !failures_->awaited_since(node))) return Instant::max();
   const Millis timeout = failures_->timeout();
@@ -144,13 +148,13 @@ void Links::maintain(const Node& node) {
   if (!has_link(node) && now() >= peers_[node].connect_after) {
     if (now() >= hostname_due_at(node)) {
       peers_[node].hostname_tried_at = now();
-      // The members of a cluster usually have the same bus port.
+      // If the node's bus port is unknown, try our own: members usually share one port number.
       const uint16_t bus_port = node.address.bus_port != 0 ? node.address.bus_port : self_->address.bus_port;
       begin_connecting(node, {.bus_port = bus_port, .hostname = node.hostname});
     }
     open(node);
   }
-  // The failure detector also counts the time in which no attempt succeeds or can be made.
+  // Time without an open link counts as waiting for an answer, so a node that we cannot connect to is suspected too.
   if (!is_open(node)) failures_->await_answer(node);
 }
 

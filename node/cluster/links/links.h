@@ -1,9 +1,10 @@
 // Keeps one outbound connection to each node, and sends all messages.
 //
-// States:    Closed -> Connecting -> Open -> Closed, for each node. A node's inbound links need no state.
-// Messages:  a message leaves after the files of its step are on disk. It is dropped if its link is not open.
+// States:    Closed -> Connecting -> Open -> Closed, for each node. Inbound links need no state.
+// Messages:  a message is sent only after the current step's file writes. It is dropped if its link is not open.
 // Saved:     nothing.
-// Waits:     an attempt to connect ends after the peer timeout. An open link is replaced if a PING stays unanswered.
+// Waits:     an attempt to connect ends after FailureDetector::timeout(). An open link is replaced if a PING stays
+//            unanswered.
 #pragma once
 
 #include <unordered_map>
@@ -28,21 +29,22 @@ class Links : Context {
     return &node == self_ || (is_open(node) && !node.has(kUnreachable | bus::kFlagHandshake));
   }
   bool is_by_hostname(const Node& node) const { return peers_[node].is_by_hostname; }
-  // Returns null for an inbound link, and for one that was closed.
+  // Returns the node that the link leads to, or null if the link is inbound or closed.
   const Node* node_at(LinkId link) const;
 
   // --- connections (links.cc) ---
   void open(const Node& node);
   void close(const Node& node);
-  // Closes the link behind the messages of this step.
+  // Closes the link after the current step's messages have been sent.
   void close_after_sending(const Node& node);
-  // The node has a new address.
+  // Replaces the link at once. Called when the node's address has changed.
   void reconnect(const Node& node);
-  // The node has spoken, so the next tick may connect to it.
+  // Cuts a long reconnect pause short, so that the next tick connects. Called when a heartbeat arrives from the node.
   void end_pause(const Node& node);
-  // The node waits for its disk, so a new link would not bring its answer sooner.
+  // Treats the open link as new, so that it is not replaced as stuck. Called when the node says that it is waiting for
+  // its disk: a new link would not bring its answer sooner.
   void renew(const Node& node);
-  // Names a connection that is no bus link.
+  // Returns an unused link ID. Connections outside the bus, such as port probes, get their IDs here too.
   LinkId reserve() { return LinkId(next_id_++); }
   void on_event(const LinkEstablished& e);
   void on_event(const LinkFailed& e);
@@ -57,7 +59,7 @@ class Links : Context {
   void send_message(const Node& to, bus::Message message);
   void send_message(const Node& to, bus::MessageType type, bus::Body body);
   void broadcast(bus::MessageType type, const bus::Body& body);
-  // These three send nothing to a node that would not understand the message. A claim message carries the ledger.
+  // These three send nothing if the receiver's version is too old. send_claim() also attaches Acceptor::ledger().
   void send_claim(const Node& to, bus::ClaimBody::Step step, const bus::Claim& claim = {});
   void send_note(const Node& to, const HealthNote& note);
   void send_note(LinkId link, const Node& to, const HealthNote& note);

@@ -50,8 +50,9 @@ bus::Header Links::make_header(bus::MessageType type, const Node* to) const {
                 .cluster_ok = availability_->is_serving(),
                 .own = make_own_header(to)};
   if (&primary != self_) h.primary = primary.id;
-  // Release 0.1.0 ignores `stands`, and may read a candidate's heartbeat after the news of its win. With the epoch from
-  // before the election, that release sees that the heartbeat is outdated, and leaves the winner its slots.
+  // While this node is a candidate, its heartbeats to release 0.1.0 carry the epoch from before the election. That
+  // release ignores `stands`, and may read such a heartbeat after it has heard that we won. The older epoch shows that
+  // the heartbeat is outdated, so the peer does not take our new slots away.
   const bool is_heartbeat = type == bus::MessageType::kPing || type == bus::MessageType::kPong;
   if (election_->awaits_votes() && is_heartbeat && to != nullptr && to->is_guccho() && to->version.lacks_claims()) {
     h.current_epoch = CurrentEpoch(election_->epoch().value - 1);

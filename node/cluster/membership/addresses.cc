@@ -40,7 +40,8 @@ void Membership::announce_self() {
   step_->changed(Urgency::kNow);
 }
 
-// As in Redis, a node without cluster-announce-ip takes the address at which a MEET, or its first PING, has arrived.
+// Without cluster-announce-ip, takes this node's IP from the local end of the connection, as Redis does. A MEET always
+// sets the IP. A PING sets it only while it is unknown.
 void Membership::learn_own_address(const MessageReceived& e) {
   if (!config_.announce.ip.empty() || e.local_ip.empty() || e.local_ip == self_->address.ip) return;
   if (e.message->header.type != bus::MessageType::kMeet && !self_->address.ip.empty()) return;
@@ -56,7 +57,8 @@ void Membership::on_header(const Node& sender, const bus::Header& h) {
   node.takes_extensions |= (h.message_flags & bus::kMessageExtensions) != 0;
   const PeerVersion version = sender_version(h);
   if (std::exchange(node.version, version) != version) step_->changed(Urgency::kTick);
-  // A restarted peer leaves its voter list out until it knows that this node is Guccho. Its earlier word then holds.
+  // Keep the peer's previous Guccho header if the new one is incomplete (`meant` is false). A restarted peer omits the
+  // fields about its voter list until it knows that this node is Guccho.
   const bus::OwnHeader own = h.own.value_or(bus::OwnHeader());
   if ((own.meant || !h.own) && std::exchange(node.own, own) != own) step_->changed(Urgency::kTick);
   if (std::exchange(node.offset, h.offset) != h.offset) step_->changed(Urgency::kRefresh);
@@ -74,7 +76,7 @@ void Membership::on_names(const Node& sender, const bus::Extensions& x) {
     step_->changed(Urgency::kTick);
   }
   if (x.shard_id) {
-    // Until Valkey knows this node's shard ID, it would mistake a failover in that shard for a slot move.
+    // Send our shard ID to a Valkey peer now. Without the ID, Valkey would mistake our failover for a slot move.
     if (!std::exchange(node.takes_shard_id, true) && node.version.is_valkey()) gossip_->send_ping(node);
     if (std::exchange(node.shard_id, *x.shard_id) != *x.shard_id) {
       step_->changed(Urgency::kTick);
@@ -102,7 +104,8 @@ void Membership::on_generation(const Node& sender, const bus::Extensions& x) {
   if (std::exchange(node.generation, *x.generation) != *x.generation) step_->changed(Urgency::kTick);
 }
 
-// The node's ID is known, so it needs no handshake. A stranger at its address would answer with another ID.
+// Adds a node that a gossip entry names. No handshake is needed, since the entry has the node's ID: a stranger at that
+// address would answer with another ID and be noticed.
 void Membership::learn_node(const bus::Gossip& entry) {
   if ((entry.flags & (bus::kFlagNoAddr | bus::kFlagHandshake)) != 0 || entry.ip.empty() || entry.bus_port == 0) return;
   if (is_banned(entry.id)) return;
@@ -120,7 +123,7 @@ void Membership::move_node(const Node& node, const Address& address) {
   files_->save_later();
 }
 
-// Gossip changes an address only if this node cannot reach the peer and the sender can.
+// Takes the node's address from a gossip entry, but only if we cannot reach the node and the entry's sender can.
 void Membership::learn_address(const Node& node, const bus::Gossip& entry) {
   constexpr uint16_t kLost = kUnreachable | bus::kFlagNoAddr;
   if (!node.has(kLost) || (entry.flags & kLost) != 0 || entry.ip.empty() || entry.bus_port == 0) return;
@@ -130,7 +133,8 @@ void Membership::learn_address(const Node& node, const bus::Gossip& entry) {
   step_->changed(Urgency::kTick);
 }
 
-// Only a link that the sender has opened can show a new address.
+// Takes the sender's address from its message. Ignores messages on our own link to the sender, since that link leads to
+// the address that we already know.
 void Membership::update_address(const Node& sender, const MessageReceived& e) {
   const Address address = address_of_sender(e);
   if (e.link == links_->link_of(sender) || address.bus_port == 0 || address.ip.empty()) return;
@@ -144,7 +148,8 @@ void Membership::update_address(const Node& sender, const MessageReceived& e) {
   }
 }
 
-// The node loses its address here, until gossip or its own PING tells a new one.
+// Called when a stranger answers at the node's address. Closes the link and, unless we connected by host name, clears
+// the address. Gossip or the node's own PING can supply a new address.
 void Membership::on_stranger_at_address(const Node& node, const NodeId& stranger) {
   step_->log(LogLevel::kDebug,
              fmt::format("At the address of node {}, a PONG came from node {}", node.id.view(), stranger.view()));
@@ -156,7 +161,7 @@ void Membership::on_stranger_at_address(const Node& node, const NodeId& stranger
   nodes_->edit(node).ports_confirmed = false;
   files_->save_later();
   step_->changed(Urgency::kTick);
-  // Without the suspicion, peers would keep telling each other the old address.
+  // Suspect the node too. Otherwise peers would keep gossiping its old address.
   failures_->on_evidence_of_death(node, "another node answers at its address");
 }
 

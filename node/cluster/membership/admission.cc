@@ -1,7 +1,7 @@
-// Who may join this node. If two nodes with data joined, the greater epoch would make the other node drop its keys.
+// Decides who may join this node. If two nodes with data joined, the one with the lower epoch would drop its keys.
 //
 // So a lone node with keys takes all slots before its first handshake, and refuses a node that has data too. Two
-// clusters refuse each other if both know an owner of one slot and they have no node in common.
+// clusters refuse each other if they have no node in common and each has an owner for the same slot.
 #include <fmt/core.h>
 
 #include "node/cluster/acceptor/acceptor.h"
@@ -12,13 +12,14 @@
 
 namespace guccho::cluster {
 
-// An epoch above 0 shows after a restart that this node has had to do with a cluster.
+// True if this node serves alone. An epoch above 0 rules that out: it records contact with a cluster across restarts.
 bool Membership::is_lone() const {
   return config_.may_be_lone && !was_member_ && nodes_->size() == 1 && slots_->assigned() == 0 &&
          acceptor_->current_epoch().value == 0;
 }
 
-// A slot owner that stops may still meet the replica that saves its data.
+// True if this node is stopping and owns no slots. A stopping slot owner still accepts a MEET, since the new node may
+// become the replica that saves its data.
 bool Membership::refuses_meets() const {
   return copy_->fitness().stopping && !self_->owns_slots();
 }
@@ -38,11 +39,13 @@ bool Membership::may_refuse() const {
   return has_keys_alone() || uses_databases() || config_.acknowledge_replica || slots_->assigned() != 0;
 }
 
-// With `after_its_meet`, this node has admitted the sender's MEET, and `h` ends the handshake that followed.
+// Returns an error if the sender of `h` must not join. `after_its_meet` means that we already accepted the sender's
+// MEET, and `h` is the sender's answer in the handshake that followed.
 Status Membership::check_joiner(const bus::Header& h, bool after_its_meet) const {
   const bool has_other_shard = h.primary ? *h.primary != self_->id : h.slots != nullptr && !h.slots->empty();
   const bool knows_owners = h.cluster_ok || h.primary || (h.own && h.own->has_data);
-  // The answer to the MEET has told the sender of this node's slots, so it is no surprise that it knows an owner.
+  // The sender has learned our slots from our answer to its MEET. So knowing a slot owner does not show that the sender
+  // has data.
   const bool knows_this_node = after_its_meet && slots_->assigned() != 0;
   const bool has_data = has_other_shard || (knows_owners && !knows_this_node);
   if (has_keys_alone() && !copy_->is_loaded())
@@ -78,7 +81,7 @@ void Membership::take_slots_for_keys() {
   step_->notice("This node holds keys, and takes all slots before it meets another one.");
 }
 
-// Returns true if a stranger knows another owner of some slot than this node does.
+// True if the sender of `h`, a stranger, and this node know different owners of some slot.
 bool Membership::disputes_slots(const bus::Header& h) const {
   if (h.own && (h.own->disputes_slots || (h.own->knows_all_owners && slots_->assigned() != 0))) return true;
   bool has_owner = false;
@@ -107,7 +110,8 @@ void Membership::report_rival_cluster(std::string_view node) {
                          node));
 }
 
-// A member that has lost its files starts as a lone node. It must not serve its empty data to the cluster's clients.
+// Stops serving alone when an unknown node pings this node as a member. This node may be a member that has lost its
+// files, and must not serve its empty data to the cluster's clients.
 void Membership::on_strangers_ping(const bus::Header& h) {
   if (!is_lone() || (h.own && h.own->in_handshake) || h.sender == last_refused_) return;
   acceptor_->observe_epoch(CurrentEpoch(1));

@@ -21,7 +21,7 @@ bool Membership::is_forgotten() const {
   return std::ranges::any_of(*nodes_, [&](const Node* n) { return peers_[*n].forgot_us_until > now(); });
 }
 
-// The node's slots become unassigned, and its replicas lose their primary.
+// Removes the node. Its slots become unassigned, and its replicas are left without a primary.
 void Membership::remove(const Node& node) {
   links_->close(node);
   slots_->unassign_all(node);
@@ -41,7 +41,7 @@ void Membership::forget(const Node& node, Micros ban) {
 Answer Membership::handle(const request::Forget& r) {
   using enum Refusal::Kind;
   const Node* node = nodes_->find(r.node);
-  // Gossip may be faster than a tool that tells all nodes in turn.
+  // Succeed if the node is already forgotten. Gossip may get here before a tool that sends FORGET to each node in turn.
   if (node == nullptr && is_banned(r.node)) return "OK";
   if (node == nullptr) return refuse_unknown(r.node);
   if (node == self_) return refuse(kNamesSelf, "ERR I tried hard but I can't forget myself...");
@@ -56,7 +56,7 @@ Answer Membership::handle(const request::Forget& r) {
   return "OK";
 }
 
-// Returns true if the judges that answer could not agree on a FAIL.
+// True if too few judges are reachable to agree on a FAIL.
 bool Membership::are_judges_too_few() const {
   const auto present = std::ranges::count_if(*nodes_, [&](const Node* n) {
     return (n == self_ || (links_->is_open(*n) && !n->has(kUnreachable))) && voters_->is_judge(*n);
@@ -91,9 +91,9 @@ void Membership::on_forgotten(const Node& sender, const std::vector<bus::Forgott
     }
     if (node == nullptr || node == self_ || node == &sender || node == self_->primary) continue;
     const auto ban = std::min(std::chrono::seconds(entry.ttl_s), kForgetBan);
-    // A MEET after the FORGET is the administrator's newer wish.
+    // Keep a node that we met after the FORGET was issued: the administrator's later command wins.
     if (peers_[*node].met_at >= now() - (kForgetBan - ban) - std::chrono::seconds(1)) continue;
-    if (voters_->is_vote_needed(*node)) continue;  // The next heartbeat repeats the entry.
+    if (voters_->is_vote_needed(*node)) continue;  // The next heartbeat lets us try again.
     forget(*node, ban);
     files_->save_now();
   }

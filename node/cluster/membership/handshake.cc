@@ -17,7 +17,7 @@ bool Membership::disputes_slots_of(const Node& node) const {
   return handshake != nullptr && handshake->is_disputed;
 }
 
-// A handshake that expects another node will fail, so it does not count.
+// True if a handshake with this address is under way. Ignores one that expects another node ID, since it will fail.
 bool Membership::has_handshake_with(const Address& address, const NodeId& expected) const {
   return std::ranges::any_of(*nodes_, [&](const Node* n) {
     const auto* handshake = std::get_if<Handshake>(&peers_[*n].state);
@@ -48,7 +48,8 @@ Answer Membership::handle(const request::Meet& r) {
   return "OK";
 }
 
-// The flag Meet stays until the PONG arrives. So the next link repeats a MEET that was lost with its link.
+// Sends the first message on a new link. A node keeps its Meet flag until its PONG arrives, so a MEET that was lost
+// with the previous link is sent again.
 void Membership::greet(const Node& node) {
   auto* handshake = std::get_if<Handshake>(&peers_[node].state);
   if (handshake != nullptr && handshake->opening != Handshake::Opening::kMeetAtOnce) {
@@ -76,7 +77,8 @@ bool Membership::admits_heartbeat(const MessageReceived& e) {
   return false;
 }
 
-// Returns true if the handshake is complete. Otherwise the handshake goes on, or its node is removed.
+// Handles an answer during a handshake. Returns true if the handshake is now complete. Returns false if the handshake
+// continues, or if it was abandoned and `node` was removed.
 bool Membership::on_handshake_answer(const Node& node, const MessageReceived& e) {
   const bus::Header& h = e.message->header;
   auto& handshake = std::get<Handshake>(peers_[node].state);
@@ -91,10 +93,10 @@ bool Membership::on_handshake_answer(const Node& node, const MessageReceived& e)
   }
   const Node* known = nodes_->find(h.sender);
   if (known == self_ || !admits(h, !node.has(bus::kFlagMeet))) return give_up();
-  take_slots_for_keys();  // The files may have been loading when the handshake began.
+  take_slots_for_keys();  // Try again: our data may have been loading when the handshake began.
   if (handshake.opening == Handshake::Opening::kAskWhoAnswers && node.has(bus::kFlagMeet)) {
     handshake.opening = Handshake::Opening::kIdentified;
-    // A newer peer judges the dispute itself, with the gossip of the MEET.
+    // Check for a rival cluster only if the peer is an older version. A newer peer checks our MEET's gossip itself.
     if (!sender_version(h).knows_histories() && is_from_rival_cluster(*e.message)) return give_up();
     handshake.is_disputed = known == nullptr && disputes_slots(h) && !has_node_in_common(*e.message);
     gossip_->send_heartbeat(node, bus::MessageType::kMeet);
@@ -111,7 +113,7 @@ bool Membership::on_handshake_answer(const Node& node, const MessageReceived& e)
 }
 
 void Membership::complete_handshake(const Node& node, const bus::Header& h) {
-  // The first peer must be on disk at once. After a restart without it, this node would treat all members as strangers.
+  // Save the first peer at once. If this node restarted with no saved peer, it would treat all members as strangers.
   if (!nodes_->has_peers()) files_->save_now();
   nodes_->rename(node, h.sender);
   const auto role = static_cast<uint16_t>(h.flags & (bus::kFlagPrimary | bus::kFlagReplica));
@@ -124,7 +126,8 @@ void Membership::complete_handshake(const Node& node, const bus::Header& h) {
   step_->log(LogLevel::kDebug, fmt::format("Handshake with node {} completed.", h.sender.view()));
 }
 
-// An earlier message may belong to the peer's side of the handshake, which the peer can still give up.
+// Records that the peer lists this node, but only once a handshake timeout has passed since we met. An earlier message
+// may be part of the peer's own handshake, which the peer can still abandon.
 void Membership::note_mutual(const Node& peer) {
   if (may_not_know_us(peer) && now() - *peers_[peer].met_at >= handshake_timeout()) peers_[peer].state = Mutual{};
 }
@@ -140,11 +143,12 @@ void Membership::on_digests(const Node& sender) {
   note_mutual(sender);
 }
 
-// A peer that has given up its side of the handshake would treat this node as a stranger for ever.
+// Repeats the MEET until the peer shows that it lists this node. A peer that has abandoned its side of the handshake
+// would otherwise treat this node as a stranger for ever.
 void Membership::repeat_meet(const Node& node) {
   auto* met = std::get_if<Met>(&peers_[node].state);
   if (met == nullptr || !links_->is_open(node) || failures_->awaited_since(node)) return;
-  if (peers_[node].forgot_us_until > now()) return;  // A MEET would undo its FORGET.
+  if (peers_[node].forgot_us_until > now()) return;  // The peer has forgotten us, and a MEET would undo that.
   if (now() - met->last_meet_at < handshake_timeout()) return;
   met->last_meet_at = now();
   gossip_->send_heartbeat(node, bus::MessageType::kMeet);

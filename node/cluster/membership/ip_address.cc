@@ -1,4 +1,4 @@
-// The core is pure, so it includes no socket header.
+// Parses IP addresses without inet_pton(), because the core must not include socket headers.
 #include "node/cluster/membership/ip_address.h"
 
 #include <charconv>
@@ -26,8 +26,8 @@ bool is_ipv4(std::string_view text) {
   return false;
 }
 
-// An IPv6 address has eight groups of up to four hexadecimal digits. One "::" may stand for a run of zero groups, and
-// an IPv4 address for the last two groups.
+// An IPv6 address has eight groups of up to four hexadecimal digits. One "::" may replace a run of zero groups. An IPv4
+// address may replace the last two groups.
 bool is_ipv6(std::string_view text) {
   size_t groups = 0;
   bool gap = text.starts_with("::");

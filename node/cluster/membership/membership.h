@@ -1,11 +1,11 @@
 // Decides which nodes belong to the cluster, and at which addresses they run.
 //
-// States:    a peer that gossip or nodes.conf has named is Introduced. A peer that this node meets passes
+// States:    a peer known from gossip or nodes.conf is Introduced. A peer that this node meets goes through
 //            Handshake -> Met -> Mutual. Without `cluster-enabled yes`, a node that has never had a peer is *lone*:
 //            it serves all slots and owns none.
-// Messages:  MEET, and the PING and PONG of a handshake. Heartbeats name further nodes and the forgotten ones.
+// Messages:  MEET, and the PING and PONG of a handshake. Heartbeats name further nodes, and the forgotten nodes.
 // Saved:     nodes.conf lists the members and their addresses.
-// Waits:     a handshake ends after the node timeout, and at least a second. A ban ends after 60 s.
+// Waits:     a handshake expires after the node timeout (at least 1 s). A forgotten node is banned for 60 s.
 #pragma once
 
 #include <algorithm>
@@ -30,21 +30,21 @@ class Membership : Context {
   bool is_lone() const;
   // Returns true if a peer was told to forget this node.
   bool is_forgotten() const;
-  // The peer may have given up its side of the handshake.
+  // True if we have completed the handshake, but the peer may have abandoned its side and so not list this node.
   bool may_not_know_us(const Node& peer) const { return std::holds_alternative<Met>(peers_[peer].state); }
-  // Returns true in a handshake with a node whose slots have other owners here.
+  // True if we are in a handshake with `node`, and the two nodes know different owners of some slot.
   bool disputes_slots_of(const Node& node) const;
-  // The values are the ends of the bans, which may have passed.
+  // Returns each forgotten node with the time at which its ban ends. Some bans may have expired already.
   const std::map<NodeId, Instant>& bans() const { return bans_; }
 
   // --- handshakes (handshake.cc) ---
   Answer handle(const request::Meet& r);
   // Sends the first message on a new link.
   void greet(const Node& node);
-  // Advances a handshake by the heartbeat. Returns false if no other protocol may see the heartbeat.
+  // Uses the heartbeat to begin or advance a handshake. Returns false if the other protocols must ignore the heartbeat.
   bool admits_heartbeat(const MessageReceived& e);
   void on_ping(const Node& sender, const MessageReceived& e);
-  // A node sends digests only to the nodes that it knows.
+  // Called when a heartbeat has digests. They show that the sender knows this node, since strangers get none.
   void on_digests(const Node& sender);
   void repeat_meet(const Node& node);
   bool has_handshake_expired(const Node& node) const;
@@ -78,16 +78,17 @@ class Membership : Context {
 
  private:
   struct Introduced {};
-  // The node has a random ID until its PONG tells the real one.
+  // The peer has a random placeholder ID until its PONG tells the real one.
   struct Handshake {
-    // MEET reveals the cluster. So a handshake that may be refused first sends an empty PING to learn who answers.
+    // A MEET reveals our cluster to the receiver. So if we may refuse the receiver, we first send an empty PING to
+    // learn who it is.
     enum class Opening : uint8_t { kMeetAtOnce, kAskWhoAnswers, kIdentified };
     Opening opening = Opening::kMeetAtOnce;
     NodeId expected;  // null if any node may answer
     Instant since{};
     bool is_disputed = false;
   };
-  // This side of the handshake is complete.
+  // This node has completed the handshake, but the peer may not have.
   struct Met {
     Instant last_meet_at{};
   };
@@ -96,7 +97,7 @@ class Membership : Context {
   struct Peer {
     std::variant<Introduced, Handshake, Met, Mutual> state;
     std::optional<Instant> met_at;
-    Instant forgot_us_until{};  // its next PING ends this
+    Instant forgot_us_until{};  // the peer has banned this node until then, or until its next PING
   };
 
   Millis handshake_timeout() const { return std::max(config_.node_timeout, Millis(1000)); }
@@ -131,7 +132,7 @@ class Membership : Context {
   PerNode<Peer> peers_;
   std::map<NodeId, Instant> bans_;
   bool was_member_ = false;
-  NodeId last_refused_;  // The log names each refused node once.
+  NodeId last_refused_;  // avoids logging the same refused node twice in a row
 };
 
 }  // namespace guccho::cluster
