@@ -55,8 +55,8 @@ void Acceptor::promise(const Proposal& proposal) {
   switch (proposal.decision) {
     case Decision::kVote:
       epochs_.vote_for(proposer->id);
-      // Keep an open vote only for a candidate that will report the outcome. Redis and older releases never report a
-      // lost election, so their votes would stay open.
+      // Remember the vote until its outcome is known (an open vote), but only if the candidate will report that
+      // outcome. Redis and older releases never report a lost election, so a vote for them would stay open.
       if (proposer->version.knows_claims()) remember_vote({proposer->id, proposer->primary->id, proposal.epoch});
       if (proposal.standing != bus::Standing()) void_in_sync_sets_of(proposer->id, ConfigEpoch(proposal.epoch.value));
       return files_->save_now();
@@ -72,7 +72,7 @@ void Acceptor::promise(const Proposal& proposal) {
       if (epochs_.abstain_up_to(proposal.epoch)) files_->save_now();
       return;
     case Decision::kInSyncSet:
-      // Nothing is left to store. Each in-sync set is stored on arrival, since a set can only prevent an election.
+      // The set was already stored when it arrived. That needs no check, since a set can only prevent an election.
       return require(sets_.of(proposer->id) == proposal.set,
                      "a voter confirms only the newest in-sync set that it has");
   }
@@ -98,8 +98,8 @@ void Acceptor::store_in_sync_set(const InSyncSet& set) {
   if (set.primary == self_->shard_primary().id) step_->changed(Urgency::kNow);
 }
 
-// Stores an empty in-sync set for the candidate, which may have been a primary before. Its in-sync replicas of that
-// time lack the writes of later primaries, so they must not be elected.
+// Stores an empty in-sync set for the candidate. If the candidate was a primary before, its set from that time may
+// still be stored. The replicas in that set lack the writes of later primaries, so they must not be elected.
 void Acceptor::void_in_sync_sets_of(const NodeId& candidate, ConfigEpoch epoch) {
   store_in_sync_set({.primary = candidate, .epoch = epoch});
 }
@@ -151,7 +151,8 @@ bus::Ledger Acceptor::ledger() const {
   for (const Node* n : *nodes_) {
     if (is_slot_owner(*n)) ledger.owners.push_back({n->config_epoch, n->id, slots_->claimed_by(*n)});
   }
-  // Sort by epoch, so that the receiver sees a slot pass to its new owner before the old owner's epoch grows.
+  // Sort by epoch, so that the receiver applies the changes in order. Otherwise a slot's old owner could get a newer
+  // epoch first, and that epoch would keep the slot from passing to its new owner.
   std::ranges::stable_sort(ledger.owners, {}, &bus::UpdateBody::config_epoch);
   return ledger;
 }

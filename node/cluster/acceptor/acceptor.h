@@ -1,8 +1,9 @@
 // Keeps the promises that this node makes as a voter. docs/internals/acceptor.md has the design.
 //
-// States:    a voter holds the last epoch in which it voted, its open votes, its slot claims, and each primary's
-//            in-sync set. It makes a new promise only if no row of conflicts.h forbids that promise.
-// Messages:  none of its own. Each request to the voters and each answer carries the sender's ledger.
+// States:    a voter holds the last epoch in which it voted, the votes whose outcome it has not heard (*open votes*),
+//            the slot moves that it has agreed to (*claims*), and each primary's in-sync set. It makes a new promise
+//            only if no row of conflicts.h forbids that promise.
+// Messages:  none of its own. Each request and answer carries a *ledger*: the sender's promises and known slot owners.
 // Saved:     each promise is on disk before the answer leaves. nodes.conf has the epochs, and the state file the rest.
 // Waits:     no promise times out. An open vote ends when its candidate tells the outcome, or when its primary has a
 //            later epoch. A claim ends when the voters have decided it.
@@ -40,17 +41,18 @@ class Acceptor : Context {
   void vote_for_self() { epochs_.vote_for(self_->id); }
   // Called when this node wins `epoch`. It must not vote for another node in that epoch afterwards.
   void note_win(CurrentEpoch epoch) { epochs_.abstain_up_to(epoch); }
-  // Saves the claim. A claim becomes valid when the source of the slot move stores it.
+  // Saves a claim, which proposes a new owner for some slots. It is valid once the present owner has stored it.
   void store_claim(const bus::Claim& claim);
   void store_in_sync_set(const InSyncSet& set);
-  // Cancels the in-sync sets from the candidate's earlier time as a primary. Called on a vote for the candidate, and on
-  // its promotion.
+  // Cancels any in-sync set that is left from a time when the candidate was a primary. Called when this node votes for
+  // the candidate, and when the candidate is promoted.
   void void_in_sync_sets_of(const NodeId& candidate, ConfigEpoch epoch);
 
   // --- what other nodes tell ---
   void observe_epoch(CurrentEpoch epoch) { epochs_.observe(epoch); }
   void learn_in_sync_sets(const bus::Ledger& ledger);
-  // Stores the ledger's open votes and claims as this node's own promises. A new voter needs those of earlier voters.
+  // Takes over the undecided votes and slot claims that another node reports, as if this node had promised them. A new
+  // voter must keep the promises of the voters before it.
   void inherit_promises(const bus::Ledger& ledger);
   void remember_vote(const bus::OpenVote& vote);
 
@@ -59,9 +61,9 @@ class Acceptor : Context {
   void close_votes(const NodeId& candidate, CurrentEpoch epoch);
   // Called when the claim is decided, or can never be decided.
   void drop_claim(const bus::Claim& claim);
-  // Drops the votes that can depose nobody any more, and the in-sync sets of forgotten nodes.
+  // Drops the stored votes whose election can no longer replace a primary, and the in-sync sets of forgotten nodes.
   void drop_outdated();
-  // Called when the voter list changes. Keeps this node from repeating its last vote, which belongs to the old list.
+  // Called when the voter list changes. The last vote was given under the old list, so it must not be sent again.
   void forget_candidate() { epochs_.forget_candidate(); }
   // Drops the promises for CLUSTER RESET. Only a hard reset, which takes a new node ID, also forgets the epochs.
   void reset(bool is_hard);
@@ -85,20 +87,23 @@ class Acceptor : Context {
   const bus::Claim* claim_about(const NodeId& node) const;
 
   // --- what the promises mean now (obstacles.cc) ---
-  // True if `primary` would be deposed should the vote's candidate win. The vote may name a predecessor of `primary`.
+  // True if a win of the vote's candidate would replace `primary`. That can be so even if the vote was to replace an
+  // earlier primary of the same shard.
   bool is_against(const bus::OpenVote& vote, const Node& primary) const;
   // True if one of `votes` may have elected another node in place of `primary`.
   bool may_be_deposed(const NodeId& primary, const std::vector<bus::OpenVote>& votes) const;
   // Returns a candidate that may have replaced the claim's source or target, or nullopt.
   std::optional<NodeId> possible_winner(const bus::Claim& claim) const;
   bool may_be_elected(const Node& candidate, const bus::Standing& standing) const;
-  // True if, as far as this node knows, the source is still a primary with all the claim's slots and an earlier epoch.
+  // True if the claim's slot move has not happened yet, as far as this node knows. That is, its source is still a
+  // primary, owns all the slots, and has a lower epoch than the claim.
   bool is_open(const bus::Claim& claim) const;
   // True if the claim's target was replaced, or the source has lost some of the slots, since the claim was offered.
   bool has_newer_owner(const bus::Claim& claim) const {
     return find_newer_owner(Proposal::of_claim(claim)).has_value();
   }
-  // True if only some of the claim's slots have left its source. This node then cannot tell whether the claim won.
+  // True if the source of a slot move has lost some of the claimed slots, but not all. This node then cannot tell
+  // whether the move took place.
   bool is_partly_lost(const bus::Claim& claim) const;
 
  private:

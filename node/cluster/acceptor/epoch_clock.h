@@ -43,7 +43,7 @@ class EpochClock {
  private:
   CurrentEpoch current_;
   CurrentEpoch last_vote_;
-  NodeId voted_for_;  // null after a restart
+  NodeId voted_for_;  // who got the last vote; not saved, so null after a restart
 };
 
 }  // namespace guccho::cluster

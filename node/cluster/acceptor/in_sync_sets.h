@@ -1,8 +1,8 @@
 // The newest known in-sync set of each primary.
 //
-// A candidate sends a provisional set, which has the number 0. Its only member is the candidate's *predecessor*: the
-// primary that it wants to replace. A winner acknowledges no write until it has a real set. Until then, the predecessor
-// and the predecessor's in-sync replicas can therefore still be elected.
+// With its vote request, a candidate sends a *provisional* set, numbered 0. That set names only the primary that the
+// candidate wants to replace (its *predecessor*). A winner acknowledges no write until it has a real set. So until then
+// the predecessor and its in-sync replicas have every acknowledged write, and can still be elected.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,8 @@ using InSyncSet = bus::Roster;
 
 class InSyncSets {
  public:
-  // The boot ID in a provisional set whose predecessor has lost its data. It matches no node, as real boot IDs are odd.
+  // A candidate lists its old primary with this boot ID if that primary has lost its data, so that it cannot be
+  // elected. No node has this ID, since real boot IDs are odd.
   static constexpr uint64_t kNoBoot = 2;
 
   explicit InSyncSets(std::vector<InSyncSet> sets = {}) : sets_(std::move(sets)) {}
@@ -28,8 +29,8 @@ class InSyncSets {
   const InSyncSet* of(const NodeId& primary) const;
   // Returns the primary's in-sync set if it limits who may be elected, or null if any replica may be elected.
   const InSyncSet* binding(const NodeId& primary) const;
-  // Returns the nodes that the primary's binding set allows to be elected. For a provisional set, these include the
-  // predecessor's in-sync replicas.
+  // Returns the nodes that the primary's in-sync set allows to be elected in its place. For a winner that has no real
+  // set yet, these are the previous primary and its in-sync replicas.
   std::vector<InSyncSet::Entry> members_of(const NodeId& primary) const;
 
   // Returns false, and stores nothing, unless the in-sync set is newer than the known one.

@@ -68,13 +68,13 @@ std::optional<std::string> Acceptor::find_newer_owner(const Proposal& proposal) 
   return newer;
 }
 
-// Returns the candidate of an open vote that conflicts with the proposal. This node's own candidacy counts as such a
-// vote. A proposed in-sync set does not conflict with a vote for one of its members.
+// Looks for a vote with unknown outcome that conflicts with the proposal, and returns its candidate. If this node is a
+// candidate, it counts as having voted for itself. A proposed in-sync set does not conflict with a vote for a member.
 std::optional<NodeId> Acceptor::find_open_vote(const Proposal& proposal, bool of_reelection) const {
   const auto threatens_set = [&](const bus::OpenVote& vote) {
     return is_against(vote, *proposal.proposer) && !is_named_in(*proposal.set, vote.candidate);
   };
-  // Also count a vote that names the predecessor of `primary`, since its candidate may still depose `primary`.
+  // A vote to replace an earlier primary of the same shard counts too, since its winner may still replace `primary`.
   const auto threatens = [this](const bus::OpenVote& vote, const NodeId& primary) {
     const Node* node = nodes_->find(primary);
     return (vote.primary == primary || (node != nullptr && is_against(vote, *node))) && still_matters(vote);
@@ -103,8 +103,8 @@ std::optional<NodeId> Acceptor::possible_winner(const bus::Claim& claim) const {
   return find_open_vote(proposal, false).or_else([&] { return find_open_vote(proposal, true); });
 }
 
-// True if this voter will never accept the claim. That includes a claim with this node as its source that this node
-// does not hold: it has given the claim up, or never made it.
+// True if this voter will never accept the claim. The source of a slot move stores its claim before anyone else does.
+// So if this node is the source and lacks the claim, it has given the claim up or never made it.
 bool Acceptor::has_refused(const bus::Claim& claim) const {
   return !holds(claim) && (claim.from == self_->id || claim.epoch <= refused_up_to_);
 }
@@ -115,19 +115,19 @@ bool Acceptor::may_be_elected(const Node& candidate, const bus::Standing& standi
          std::ranges::count(sets_.members_of(primary), InSyncSet::Entry{candidate.id, standing.boot}) != 0;
 }
 
-// True if the vote's candidate, should it have won, would still take slots from their present owner.
+// True if the vote can still have an effect: if its candidate has won, it would take slots from their present owner.
 bool Acceptor::still_matters(const bus::OpenVote& vote) const {
   const Node* primary = nodes_->find(vote.primary);
   if (!nodes_->contains(vote.candidate) || primary == nullptr) return false;
   if (primary->is_primary()) return primary->config_epoch.value <= vote.epoch.value;
-  // The vote's primary has become a replica. The vote may still depose its successor, unless the successor is known to
-  // have at least the vote's epoch.
+  // The primary that the vote was meant to replace has become a replica. The candidate may still replace the shard's
+  // new primary, unless that primary is known to have the vote's epoch or a later one.
   return sets_.binding(vote.candidate) != nullptr &&
          (primary->primary == nullptr || primary->primary->config_epoch.value < vote.epoch.value);
 }
 
-// True if the vote may depose `primary`. A vote in a re-election also threatens any other primary of that shard, such
-// as a candidate that won and then fell silent.
+// True if the election in which `vote` was given may replace `primary`. A re-election, in which a primary stands for
+// its own slots, may replace any other primary of its shard, such as a candidate that won and then fell silent.
 bool Acceptor::may_depose(const bus::OpenVote& vote, const NodeId& primary) const {
   const Node* node = vote.candidate == vote.primary ? nodes_->find(primary) : nullptr;
   return (vote.primary == primary || (node != nullptr && is_against(vote, *node))) && still_matters(vote);
@@ -143,8 +143,8 @@ bool Acceptor::is_against(const bus::OpenVote& vote, const Node& primary) const 
   if (named == &primary || named->primary == &primary) return true;
   if (named->owns_slots()) return false;
   if (!named->shard_id.is_null()) return named->shard_id == primary.shard_id;
-  // The shard of `named` is unknown, as for a dead node after our restart. Assume that it is the shard of `primary`,
-  // unless the candidate is known to have won and `primary` still owns slots.
+  // The vote was to replace `named`, whose shard is unknown (say, it is dead and this node has restarted). To be safe,
+  // assume that `primary` is in that shard. The exception: the candidate has won, and `primary` still owns slots.
   const Node* winner = nodes_->find(vote.candidate);
   return !(primary.owns_slots() && winner != nullptr && winner->owns_slots() &&
            winner->config_epoch.value >= vote.epoch.value);
@@ -156,8 +156,8 @@ bool Acceptor::is_open(const bus::Claim& claim) const {
   return from->is_primary() && from->config_epoch < claim.epoch && slots_->owns_all(*from, SlotSet::of(claim.moved));
 }
 
-// A claim moves all its slots together. So if some have left the source, the claim may have won. We may have missed
-// that for the other slots, because they have since left the target's shard.
+// A claim moves all its slots at once. So if some of them have left the source, the claim may have won. The other slots
+// may only seem to be with the source: if the target's shard has passed them on, this node may have missed their move.
 bool Acceptor::is_partly_lost(const bus::Claim& claim) const {
   const Node* from = nodes_->find(claim.from);
   if (from == nullptr || !nodes_->contains(claim.to) || from->config_epoch >= claim.epoch) return false;
@@ -175,7 +175,8 @@ bool Acceptor::is_replaced(const Node& to, const bus::Claim& claim) const {
     replaced |= owner != nullptr && owner->config_epoch > claim.kept_epoch && !slots_->is_unclaimed(s);
   });
   if (replaced || !claim.kept.empty() || to.shard_id.is_null()) return replaced;
-  // The target had no slots, so slot owners cannot reveal a successor. Look for a newer primary in its shard instead.
+  // A successor normally shows by owning the target's slots, but the target had none. So look for a newer primary in
+  // the target's shard.
   return std::ranges::any_of(*nodes_, [&](const Node* n) {
     return n != &to && n->is_primary() && n->shard_id == to.shard_id && n->config_epoch > claim.kept_epoch;
   });

@@ -12,10 +12,10 @@ namespace guccho::cluster {
 // The kinds of proposal that a majority of the voters decides.
 enum class Decision : uint8_t {
   kVote,        // a replica takes its primary's slots
-  kReelection,  // a primary ends the election of a failed candidate
+  kReelection,  // a primary stands for its own slots, to override a failed candidate that may have won
   kClaim,       // slots pass to another primary
   kEpoch,       // a primary takes a new config epoch
-  kInSyncSet,   // these replicas of a primary are in sync
+  kInSyncSet,   // a primary names its in-sync replicas
 };
 
 // The reasons for which a voter refuses a proposal.
@@ -23,8 +23,8 @@ enum class Obstacle : uint8_t {
   kSpentEpoch,      // the voter has voted in this epoch, or has seen a later one
   kNewerOwner,      // the slots have a newer owner than the proposer knows
   kOpenVote,        // the voter has voted for a replica of the primary, and has not heard the outcome
-  kOpenReelection,  // the voter has voted in a re-election in that shard, and has not heard the outcome
-  kOpenClaim,       // the voter holds a slot claim about the candidate's primary
+  kOpenReelection,  // the voter has voted to re-elect the shard's primary, and has not heard the outcome
+  kOpenClaim,       // the voter has agreed to a still undecided slot move from or to the candidate's primary
   kRefusedClaim,    // the voter has refused the claim permanently
   kLeftOut,         // the candidate is not in the newest in-sync set that the voter has
 };
@@ -32,7 +32,7 @@ enum class Obstacle : uint8_t {
 // A proposal points into the request message, so it is valid only during one call of the acceptor.
 struct Proposal {
   Decision decision = Decision::kVote;
-  const Node* proposer = nullptr;  // null for a claim, which any holder may propose
+  const Node* proposer = nullptr;  // null for a slot claim, since any node that stores one may propose it
   CurrentEpoch epoch = {};
   const bus::Header* request = nullptr;
   bus::Standing standing = {};
@@ -49,7 +49,7 @@ struct Proposal {
             .epoch = CurrentEpoch(claim.epoch.value),
             .claim = &claim};
   }
-  // Both nodes of the claim must be known.
+  // The claim's source and target must both be known nodes.
   static Proposal of_claim(const bus::Claim& claim) { return {.decision = Decision::kClaim, .claim = &claim}; }
   static Proposal of_epoch(const Node& primary, const bus::Claim& claim) {
     return {
@@ -64,7 +64,7 @@ struct Objection {
   Obstacle obstacle = Obstacle::kSpentEpoch;
   std::string text;  // for the log
 
-  // True if the voter will never agree to the claim that it has refused.
+  // True if this refusal of a slot claim is permanent.
   bool is_final() const { return obstacle == Obstacle::kRefusedClaim || obstacle == Obstacle::kNewerOwner; }
 };
 

@@ -1,8 +1,8 @@
-// The voters' answers to one proposal. Elections, re-elections, claims, epochs and in-sync sets all count theirs here.
+// Collects the voters' answers to one proposal of any kind (see Decision in proposal.h).
 //
-// Two conflicting proposals cannot both win, because their majorities share a voter. But the set of voters changes when
-// another shard fails over, or a primary gains its first slot or loses its last. So each answer carries a ledger with
-// the owners, claims and votes that its sender knows, and a round always counts against the present voters.
+// Two conflicting proposals cannot both win, because their majorities share a voter. But the voters can change during a
+// round: another shard may fail over, or a primary may gain its first slot or lose its last. So each answer carries the
+// slot owners, claims and votes that its sender knows (its ledger), and each count uses the voters of that moment.
 #pragma once
 
 #include <span>
@@ -18,9 +18,9 @@ class Round {
  public:
   explicit Round(const Context& context, bus::Claim subject = {}, Instant ask_at = {});
 
-  // Returns what was proposed, for a claim, an epoch or a re-election. Each answer repeats this value.
+  // Returns the proposed value, which each answer repeats. Only a slot claim, a new epoch and a re-election have one.
   const bus::Claim& subject() const { return subject_; }
-  // Returns the open claims and votes that the answers have reported.
+  // Returns the undecided slot claims and votes that the voters have reported in their answers.
   const bus::Ledger& told() const { return told_; }
   Instant ask_at() const { return ask_at_; }
   void ask_again_at(Instant time) { ask_at_ = time; }
@@ -28,26 +28,26 @@ class Round {
   // Records the answer's claims and votes. Counts the answer only if its sender uses the same voters as this node and
   // has not lost its promises.
   void note_answer(const Node& sender, const bus::Message& message);
-  // Count an answer without checking its sender's voter list. The caller must do the checks.
+  // These two record an answer without checking its sender's voter list. The caller must do the checks.
   void add_acceptance(const NodeId& voter);
   void add_refusal(const NodeId& voter);
   void forget_acceptance(const NodeId& voter) { std::erase(accepted_, voter); }
   void close_votes(const NodeId& candidate, CurrentEpoch epoch) { erase_votes(told_.votes, candidate, epoch); }
 
-  // Return the voters that have accepted or refused. Answers given under another voter list are left out.
+  // These two return the voters that have accepted or refused. Answers given under another voter list are left out.
   std::span<const NodeId> accepted() const { return is_current() ? accepted_ : std::span<const NodeId>(); }
   std::span<const NodeId> refused() const { return is_current() ? refused_ : std::span<const NodeId>(); }
   bool has_accepted(const NodeId& voter) const;
   bool has_refused(const NodeId& voter) const;
 
-  // Counts `voters`. A primary that an open vote may have deposed does not count as a slot owner, since its successor
-  // would be the voter instead.
+  // Counts `voters`. A primary does not count as a slot owner if an election with unknown outcome may have replaced it,
+  // since the winner would then be the voter.
   Tally count(std::span<const NodeId> voters, bool with_self) const;
   bool is_won(bool with_self) const { return count(accepted(), with_self).is_majority(); }
   bool is_lost(bool with_self) const { return count(refused(), with_self).prevents_majority(); }
-  // True if the round is not won, but would be if the primaries that may have been deposed counted.
+  // True if the only thing missing for a win is the votes of primaries that may have been replaced, which do not count.
   bool depends_on_doubtful_voters() const;
-  // True if the reachable voters are a majority, but too many of them have refused for the rest to be one.
+  // True if the reachable voters could form a majority, but those among them that have not refused cannot.
   bool is_split() const;
 
  private:

@@ -17,8 +17,8 @@ namespace guccho::cluster {
 namespace {
 
 constexpr Millis kAskForVotesAgain{200};
-// If a slot claim competes with the election, the candidate keeps trying for kCandidateInsists. It then withdraws for
-// kCandidateGivesWay, so that the claim can be decided.
+// An election and a slot move can block each other by splitting the voters. The candidate then keeps trying for
+// kCandidateInsists, and withdraws for kCandidateGivesWay so that the move can be decided.
 constexpr Millis kCandidateInsists{200};
 constexpr Millis kCandidateGivesWay{500};
 
@@ -44,8 +44,8 @@ void Election::on_new_voter_list() {
   if (std::holds_alternative<Collecting>(state_)) cancel();
 }
 
-// Withdraws from the election in favour of a slot claim. The voters may be split between this candidate and the claim,
-// and only the candidate can release the votes that it got.
+// Withdraws from the election so that a move of the primary's slots can be decided. The voters may be split between
+// this candidate and the move, and only the candidate can release the votes that it got.
 void Election::give_way_to_claim() {
   if (!awaits_votes() || now() - turn()->start() < kCandidateInsists) return;
   step_->notice("This replica leaves the election, so that a move of its primary's slots can be decided.");
@@ -68,7 +68,7 @@ void Election::send_request(const Collecting& attempt, const Node& to) {
   if (is_forced) m.header.message_flags |= bus::kMessageForceAck;
   if (!is_forced && !in_sync_->is_in_sync())
     m.header.own->needed_silence_s = static_cast<uint32_t>(needed_silence().count());
-  // Do not ask a node that cannot check the age of our copy, if the age needs checking.
+  // If the voters must check the age of this replica's data, skip a node whose release cannot do that.
   if (m.header.own->needed_silence_s != 0 && !to.version.knows_healing()) return;
   if (attempt.standing != bus::Standing() && to.version.knows_claims()) {
     bus::ClaimBody body{.ledger = acceptor_->ledger(), .standing = attempt.standing};
@@ -80,7 +80,8 @@ void Election::send_request(const Collecting& attempt, const Node& to) {
 }
 
 void Election::ask_for_votes(Turn turn) {
-  // Skip one epoch for each failed shard that goes before ours. Its candidate may have taken that epoch already.
+  // Failed shards hold their elections in turn. Leave one epoch free for each shard ahead of this one, since its
+  // candidate may have taken that epoch already.
   state_ = Collecting{turn,
                       acceptor_->begin_epoch(turn.shards_ahead),
                       self_->primary->config_epoch,
@@ -121,7 +122,8 @@ void Election::ask_again(Collecting& attempt) {
   step_->wake_at(attempt.asked_at + period);
 }
 
-// True if the primary's config epoch, or this replica's place in the in-sync set, has changed since it asked for votes.
+// True if the running attempt is out of date: since this replica asked for votes, its primary's config epoch has
+// changed, or its own membership in the in-sync set has.
 bool Election::is_overtaken() const {
   const auto* attempt = std::get_if<Collecting>(&state_);
   if (attempt == nullptr || self_->primary == nullptr) return false;
@@ -145,7 +147,8 @@ void Election::count_votes(const Collecting& attempt) {
 
 void Election::on_vote(const Node& voter, const bus::Message& m) {
   const auto* body = std::get_if<bus::ClaimBody>(&m.body);
-  // Read the voter's ledger first. It may show that our primary has lost slots or was replaced, which ends the attempt.
+  // First learn the slot owners and promises that came with the vote. They may show that this replica's primary has
+  // lost slots or was replaced, which ends the attempt.
   if (body != nullptr && std::holds_alternative<Collecting>(state_)) {
     slots_->learn_owners(body->ledger);
     acceptor_->inherit_promises(body->ledger);

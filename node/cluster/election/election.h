@@ -2,8 +2,8 @@
 //
 // States:    a replica goes Idle -> Waiting -> Collecting, and is the primary once a majority has voted for it. An
 //            attempt that fails returns to Idle. eligibility.cc says when a replica may stand at all.
-// Messages:  FAILOVER_AUTH_REQUEST and FAILOVER_AUTH_ACK, as in Redis. Between Guccho nodes they carry a ledger, and
-//            EpochTaken is a refusal.
+// Messages:  FAILOVER_AUTH_REQUEST and FAILOVER_AUTH_ACK, as in Redis. Between Guccho nodes they also carry the
+//            sender's promises and known slot owners (its ledger). A voter refuses an epoch with EpochTaken.
 // Saved:     a candidate saves the epoch before it sends a request, and a voter saves its vote before it answers.
 // Waits:     Waiting ends when better replicas of this shard, and failed shards that go first, have had their turns.
 //            Collecting ends when refusals leave no majority, or at the deadline.
@@ -55,8 +55,8 @@ class Election : Context {
   void on_vote_request(const Node& candidate, const bus::Message& m);
 
  private:
-  // The reasons why a replica is not elected. describe() has the text of each. All but kVoterInDoubt keep the replica
-  // from standing. kVoterInDoubt is only reported, when a candidate's majority depends on voters that may be deposed.
+  // The reasons why a replica is not elected. describe() has the text of each. Each keeps the replica from standing,
+  // except kVoterInDoubt. That one only reports that a win needs the votes of primaries that may have been replaced.
   enum class Obstacle : uint8_t {
     kNotNeeded,
     kVotesForgotten,
@@ -89,7 +89,7 @@ class Election : Context {
   struct Collecting {
     Turn turn;
     CurrentEpoch epoch;
-    // The attempt is cancelled if `primary_epoch` or `standing` no longer matches the present value.
+    // The next two fields keep their values from the start of the attempt. If either value changes, the attempt ends.
     ConfigEpoch primary_epoch;
     bus::Standing standing;
     InSyncSet::Entry predecessor;

@@ -83,9 +83,9 @@ std::optional<Election::Obstacle> Election::obstacle() const {
   return std::nullopt;
 }
 
-// Returns an obstacle if this replica's copy is missing, too old, or of unknown age. The age is unknown after a restart
-// from files. Such a replica stands only if cluster-replica-validity-factor is 0, or if the primary returns and asks
-// for its copy.
+// Returns an obstacle if this replica's data is missing, too old, or of unknown age. The age is unknown after a restart
+// from files. With data of unknown age, a replica stands only if cluster-replica-validity-factor is 0, or if its
+// primary returns and asks it to take over.
 std::optional<Election::Obstacle> Election::obstacle_of_copy() const {
   if (copy_->holds_nothing_of(*self_->primary)) return Obstacle::kNoData;
   if (config_.replica_validity_factor == 0) return std::nullopt;
@@ -103,16 +103,16 @@ std::optional<Instant> Election::last_in_sync() const {
   const ReplicationStatus& status = copy_->replication();
   if (status.link_up) return status.last_interaction;
   if (is_former_primary()) return availability_->served_until();
-  // If the link to a new primary was never up, the copy is as old as the link to its predecessor.
+  // If this replica has never had a link to its present primary, use the time at which its last link ended.
   return status.down_since ? status.down_since : copy_->linked_until();
 }
 
-// Returns how long the primary must have been out of service for this copy to be fresh enough, since a copy ages only
-// while its primary serves. The vote request carries this time, and each voter checks it against what it has heard.
+// A replica's data ages only while its primary serves. Returns how long the primary must have been out of service for
+// the data to be within the age limit. The vote request carries this time, and each voter checks it on its own clock.
 std::chrono::seconds Election::needed_silence() const {
   const std::optional<Instant> since = last_in_sync();
   if (config_.replica_validity_factor == 0 || !since) return {};
-  // The age limit is lower if this replica has never synced with this primary, since it lacks all of its writes.
+  // A replica that has never synced with its present primary lacks all writes of that primary, so its limit is lower.
   const bool has_synced = copy_->replication().link_up || copy_->held().source == self_->primary->id;
   const Millis allowed_age = has_synced
                                  ? kReplicationPing + config_.node_timeout * (config_.replica_validity_factor + 1)
@@ -142,7 +142,7 @@ uint32_t Election::own_rank() const {
       std::ranges::count_if(electable_siblings(), [&](const Node* r) { return goes_first(*r); }));
 }
 
-// Returns true if this replica has only an earlier primary's data, and a reachable sibling has this primary's.
+// True if this replica's data comes from an earlier primary, and a reachable sibling has data of the present one.
 bool Election::sibling_holds_more() const {
   const NodeId& primary = self_->primary->id;
   return copy_->held().source != primary && std::ranges::any_of(electable_siblings(), [&](const Node* r) {

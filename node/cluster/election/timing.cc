@@ -18,7 +18,8 @@ namespace {
 
 constexpr Millis kMinDeadline{2000};
 constexpr uint32_t kMaxDeadlineDoublings = 3;
-// Redis waits 500 ms and a random 500 ms so that FAIL can spread, and a second for each better sibling.
+// A Redis replica waits 500 ms plus up to 500 random ms, so that the FAIL message can spread. It waits another second
+// for each sibling (a replica of the same primary) that has more data.
 constexpr Millis kRedisDelay{500};
 constexpr Millis kRedisSiblingTurn{1000};
 // Between Guccho nodes, the FAIL message arrives before the vote request. So the best replica waits only long enough to
@@ -26,15 +27,15 @@ constexpr Millis kRedisSiblingTurn{1000};
 constexpr Millis kMinFirstDelay{5};
 constexpr Millis kMaxFirstDelay{50};
 constexpr Millis kFirstJitter{5};
-// A replica waits one turn for each better sibling. A turn must let that sibling save its epoch, which can take 100 ms
-// on a busy disk.
+// A replica waits one turn for each sibling with better data. A turn must be long enough for that sibling to save its
+// new epoch, which can take 100 ms on a busy disk.
 constexpr Millis kMinSiblingTurn{200};
 constexpr Millis kMaxSiblingTurn{1000};
 constexpr int kRoundTripsPerTurn = 20;
 constexpr Millis kShardTurn{100};
 constexpr uint32_t kOverlappingElections = 8;
-// The base delay of a retry under a voter list that has voters of an older release. It is short because two candidates
-// may each have voted for themselves, and an early retry is harmless under a list.
+// The base delay before a retry, if a voter list is in use and some voter runs an older release. It is short because
+// two listed candidates can block each other by voting for themselves. With a list, an early retry does no harm.
 constexpr Millis kListRetry{500};
 constexpr Millis kRetryJitter{20};
 constexpr uint32_t kMaxJitterDoublings = 7;
@@ -70,8 +71,8 @@ Millis Election::time_for_shards(uint32_t shards) const {
   return (kShardTurn + disk_time()) * shards;
 }
 
-// Returns how many failed shards this one must wait for. Shards go in the order of their primaries' IDs. On the flat
-// bus, a shard that has just asked for votes no longer counts: the voters will get its request before ours anyway.
+// Returns how many failed shards hold their elections before this one. They go in the order of their primaries' IDs. On
+// the flat bus, a shard that has just asked for votes is not counted, since its request will reach the voters first.
 uint32_t Election::count_shards_ahead() const {
   const auto has_just_asked = [&](const Node* r) { return peers_[*r].stood_at > now() - kShardTurn; };
   uint32_t ahead = 0;
@@ -112,8 +113,9 @@ Millis Election::draw_delay(uint32_t rank) {
   return first + step_->jitter(kFirstJitter) + time_for_sibling() * rank;
 }
 
-// Returns the extra delay after a failed attempt: a long pause if a better sibling stands too, and otherwise jitter. A
-// voter refuses other siblings for two node timeouts after a vote, so two that both retried could keep the vote split.
+// Returns the extra delay after a failed attempt, normally just jitter. If a better sibling also stands, this replica
+// pauses long enough to let it win. Otherwise the two could split the votes again and again, because a voter that has
+// voted for one of them refuses the other for two node timeouts.
 Millis Election::draw_retry_delay() {
   if (failed_attempts_ == 0) return Millis(0);
   const Millis pause = 2 * deadline();
@@ -124,8 +126,8 @@ Millis Election::draw_retry_delay() {
   return step_->jitter(kRetryJitter * (1 << std::min(failed_attempts_ - 1, kMaxJitterDoublings)) + disk_time());
 }
 
-// True if the attempt should be retried early, because another election or a slot move has taken its epoch or a later
-// one. Always false if a voter runs Redis, which would refuse an early retry.
+// True if the attempt should be retried early, because a slot owner already has the attempt's epoch or a later one,
+// from another election or a slot move. Always false if a voter runs Redis, which would refuse an early retry.
 bool Election::is_outrun(const Collecting& attempt) const {
   const auto has_taken_it = [&](const Node* n) {
     return is_slot_owner(*n) && n->config_epoch.value >= attempt.epoch.value;
@@ -138,8 +140,8 @@ bool Election::is_outrun(const Collecting& attempt) const {
 void Election::end_failed_attempt(const Turn& turn) {
   const auto* attempt = std::get_if<Collecting>(&state_);
   const Micros age = now() - turn.start();
-  // Voters of Redis and older releases send no refusals. With such a voter, retry after a fixed time, or once another
-  // node has taken the attempt's epoch.
+  // A voter that runs Redis or an older release sends no refusals. If there is such a voter, retry after a fixed time,
+  // or once another node has taken the attempt's epoch.
   if (std::ranges::any_of(*nodes_, [&](const Node* n) {
         return n->version.lacks_healing() && voters_->is_voter(*n) && !n->failed();
       })) {

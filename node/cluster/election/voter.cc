@@ -10,8 +10,8 @@
 
 namespace guccho::cluster {
 
-// True if this node is a voter under the rule by which the candidate counts. Majorities overlap only if they are drawn
-// from the same voters. A Redis candidate always counts the slot owners.
+// True if this node may vote on the request. If it votes by a list, the candidate must hold the same list, since
+// majorities of different voters need not overlap. That excludes a Redis candidate, which counts only slot owners.
 bool Election::shares_voters_with(const bus::Header& request) const {
   if (voters_->is_unsure()) return false;
   if (!voters_->votes_by_list()) return is_slot_owner(*self_);
@@ -31,8 +31,8 @@ Status Election::check_request(const Node& candidate, const bus::Header& request
       failures_->has_served_within(primary, candidate, std::chrono::seconds(request.own->needed_silence_s))) {
     return fail("its master has served without it for longer than cluster-replica-validity-factor allows");
   }
-  // After a vote in a shard, refuse that shard's candidates for two node timeouts, to await the result. The Guccho
-  // candidate that got the vote is exempt: it asks again only after it has lost.
+  // After voting for a replica, refuse all candidates of its shard for two node timeouts, to await the result. The
+  // replica that got the vote may ask again if it runs Guccho, since it does so only after it has lost.
   const Peer& shard = peers_[primary];
   const Micros left = shard.voted_at ? *shard.voted_at + 2 * config_.node_timeout - now() : Micros(0);
   if (left > Micros(0) && (shard.voted_for != candidate.id || !candidate.is_guccho())) {
@@ -48,8 +48,8 @@ void Election::log_refusal(const Node& candidate, const bus::Header& request, st
              fmt::format("Failover auth denied to {}: {}", candidate.id.view(), why));
 }
 
-// Logs the refusal. Answers the candidate only if it should try another epoch, or if this voter's ledger shows a newer
-// epoch of its primary or an in-sync set without the candidate.
+// Logs the refusal. The candidate gets an answer only if it can learn something: that it must try another epoch, that
+// its primary has a newer epoch, or that it is not in the in-sync set.
 void Election::refuse_vote(const Node& candidate, const bus::Header& request, const bus::Standing& standing,
                            std::string_view why) {
   log_refusal(candidate, request, why);

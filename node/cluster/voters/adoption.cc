@@ -27,36 +27,36 @@ bool is_majority_of(const bus::VoterList& list, const auto& holds) {
 void Voters::adopt(const bus::VoterList& next, MadeBy by) {
   const bool has_new_founder = next.founder != list().founder;
   if (has_new_founder) rival_ = {};
-  // A node is added to a list only while it holds an earlier version. So if a list of another founder already names
-  // this node, this node must have lost that earlier version, and its promises with it.
+  // A node can be added to a list only if it already holds an earlier version of that list. If `next` names this node
+  // but has a new founder, this node holds no such version. So it once held one, and has lost it with its promises.
   if (has_new_founder && by == MadeBy::kOthers && is_on_list(next, self_->id)) has_forgotten_ = true;
   hold({.list = next, .unsure = by == MadeBy::kOthers && (has_new_founder ? has_forgotten_ : is_unsure())});
   held_since_ = now();
   proposer_ = {};
-  // Discard the votes so far: a vote under one version of the list does not count under another.
+  // Discard the votes of any running election: a vote under one version of the list does not count under another.
   election_->on_new_voter_list();
   acceptor_->forget_candidate();
   files_->must_save_state_file();
-  files_->save_nodes_conf();  // nodes.conf stores the epoch that came with the list.
+  files_->save_nodes_conf();  // The epoch that arrived with the list is saved in nodes.conf.
   step_->changed(Urgency::kNow);
   step_->notice(fmt::format("Voter list version {}: {}", next.version, describe(next)));
   // Announce the new list now: if this node fails, voters elect its replica only if they know which list it held.
   if (has_new_founder) gossip_->broadcast_pong();
 }
 
-// Starts a list with this node as its only voter. Lists with the same founder ID count as versions of one list, so a
-// node that may have founded a list before uses a random founder ID.
+// Starts a new voter list with this node as its only voter. A list is identified by its founder ID, normally the ID of
+// the node that started it. A node that has lost its state may have used that ID already, so it takes a random one.
 void Voters::found_list(uint64_t version, bool primaries) {
   const NodeId founder = has_forgotten_ ? step_->rng.node_id() : self_->id;
   adopt({.version = version, .founder = founder, .primaries = primaries, .voters = {self_->id}}, MadeBy::kUs);
 }
 
-// True if this node may found the first list: it is the slot owner with the smallest ID, all nodes answer, and none of
-// them holds a list.
+// True if this node may start the cluster's first voter list. It must be the slot owner with the smallest ID, all peers
+// must be reachable, and none of them may hold a list.
 bool Voters::may_found_small_list() const {
   if (!is_slot_owner(*self_) || slots_->assigned() < kSlotCount || wants_primaries()) return false;
-  // Wait while a slot claim is open. The claim may have created a third slot owner, and the slot owners could then form
-  // a majority without this node.
+  // Wait while the voters decide on a slot move (a claim). The move may have created a third slot owner, and the other
+  // two could then form a majority without this node.
   if (now() - slots_->changed_at() < kFoundingDelay || !acceptor_->claims().empty()) return false;
   return std::ranges::all_of(*nodes_, [&](const Node* n) {
     const bool has_no_list = n->is_guccho() && links_->is_reachable(*n) && n->own.meant && n->own.electorate_tag == 0;
@@ -64,9 +64,9 @@ bool Voters::may_found_small_list() const {
   });
 }
 
-// Asks each peer for its ledger, and returns true once all have answered. A peer that still counts three slot owners
-// could be elected without this node. So the request tells the peer the present owners, and the answer tells this node
-// about the elections so far.
+// Exchanges ledgers (the known slot owners, votes and claims) with each peer, and returns true once all have answered.
+// A peer that still believes in three slot owners could be elected without this node. The request corrects that belief,
+// and the answer tells this node about any election so far.
 bool Voters::collect_promises() {
   bool has_all = true;
   for (const Node* n : *nodes_) {
@@ -80,8 +80,8 @@ bool Voters::collect_promises() {
 
 void Voters::found_first_list() {
   if (may_found_small_list() && (!config_.acknowledge_replica || collect_promises())) found_list(1, false);
-  // Voters can be chosen only as the next version of an existing list. So found a list that changes nothing: it says
-  // that the slot owners vote.
+  // The cluster can switch to voters chosen by zone only by changing an existing list. So first start a list that has
+  // no effect: it says that the slot owners vote.
   if (has_place(*self_) && wants_primaries() && planner_.is_proposer() && planner_.may_begin_to_choose())
     found_list(1, true);
 }
@@ -95,8 +95,8 @@ void Voters::on_promises_request(const Node& sender) {
   gossip_->send_ping(sender);
 }
 
-// True if `other` lets the slot owners vote, or if most of its voters are reachable and hold a version of it. Any other
-// list can decide nothing, and a node that adopted it could not serve.
+// True if the list `other` can still decide something: it lets the slot owners vote, or a majority of its voters is
+// reachable and holds a version of it. A node that adopted a dead list could not serve.
 bool Voters::is_alive(const bus::VoterList& other) const {
   return other.primaries || is_majority_of(other, [&](const NodeId& id) {
            const Node* node = nodes_->find(id);
@@ -104,8 +104,8 @@ bool Voters::is_alive(const bus::VoterList& other) const {
          });
 }
 
-// True if this node, which has no list yet, may adopt `other`. If the slot owners vote at present, most of them must
-// hold `other`. Otherwise the listed voters would not know what the slot owners have decided.
+// True if this node may adopt `other` as its first list. If `other` would take the vote away from the slot owners, most
+// of them must hold it already. Otherwise its voters would not know what the slot owners have decided.
 bool Voters::may_begin_with(const bus::VoterList& other) const {
   if (other.primaries) return true;
   if (!is_alive(other)) return false;
@@ -115,17 +115,17 @@ bool Voters::may_begin_with(const bus::VoterList& other) const {
   return 2 * static_cast<size_t>(holders) > slot_owner_count();
 }
 
-// True if this node should drop its list and adopt `other`, which has another founder. A voter may leave a small list,
-// since that list has no majority without the voter. The other holders follow when they see that the voter has left. A
-// longer list must first be made small by its own majority.
+// True if this node should drop its list and adopt the unrelated list `other`. A voter may simply leave a list of one
+// or two voters, which has no majority without it. The list's other holders follow when they see that it has left. A
+// list of three or more voters must first shrink to two, by the vote of its own majority.
 bool Voters::should_give_up_for(const bus::VoterList& other) const {
   if (!is_alive(other)) return false;
   const auto may_still_hold = [&](const NodeId& id) {
     return !nodes_->contains(id) || !has_another_founder(*nodes_->find(id));
   };
   if (!list().primaries && !is_majority_of(list(), may_still_hold)) return true;
-  // If both lists say that the slot owners vote, take the one with the smaller founder ID. Voters can be chosen only
-  // once all nodes hold the same list.
+  // If both lists say that the slot owners vote, take the one with the smaller founder ID. The nodes must converge on
+  // one list before they can switch to voters chosen by zone.
   if (list().primaries && other.primaries && has_place(*self_))
     return !may_have_accepted() && other.founder < list().founder;
   if (decides_by_vote(list()) || may_have_accepted() || !is_on_list(list(), self_->id)) return false;
@@ -140,8 +140,8 @@ void Voters::report_list_not_taken(const Node& sender, const bus::VoterList& oth
                   sender.id.view(), other.founder.view()));
 }
 
-// Called when a peer shows a list of another founder. If both lists can still elect, the list with the greater founder
-// ID is given up.
+// Called when a peer shows a list that is unrelated to this node's, as after two clusters were joined. If both lists
+// can still elect, the one with the greater founder ID is given up.
 void Voters::on_rival_list(const Node& sender, const bus::VoterList& other) {
   if (should_give_up_for(other)) {
     step_->notice(fmt::format("Giving up our voter list for that of node {}", sender.id.view()));
@@ -160,8 +160,8 @@ void Voters::on_rival_list(const Node& sender, const bus::VoterList& other) {
 }
 
 void Voters::on_voter_list(const Node& sender, const bus::VoterList& told) {
-  // With `acknowledge replica`, get the sender's ledger before adopting a newer list. If this node has missed
-  // elections, it would otherwise count replaced primaries as voters, and confirm their in-sync sets.
+  // With `acknowledge replica`, get the slot owners and votes that the sender knows before adopting its list. This node
+  // may have missed elections. It would then count replaced primaries as voters, and confirm their in-sync sets.
   const bool is_newer = list().version == 0 || (told.founder == list().founder && told.version > list().version);
   if (is_newer && config_.acknowledge_replica && sender.version.knows_claims() &&
       handovers_[sender].list_tag != electorate_tag(told)) {
@@ -170,8 +170,8 @@ void Voters::on_voter_list(const Node& sender, const bus::VoterList& told) {
   if (told.version == 0 || !files_->can_save()) return;
   if (list().version == 0) return may_begin_with(told) ? adopt(told) : report_list_not_taken(sender, told);
   if (told.founder != list().founder) return on_rival_list(sender, told);
-  // If the slot owners change during an agreement, two joint lists with the same version can be decided. All nodes then
-  // keep the list whose voter IDs sort first.
+  // Two different lists can be decided for one version, if the slot owners vote too (a joint list) and change during
+  // the agreement. All nodes then keep the list whose voter IDs sort first.
   if (is_newer || (told.version == list().version && told.voters < list().voters)) adopt(told);
 }
 

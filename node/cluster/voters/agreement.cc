@@ -15,8 +15,8 @@ namespace {
 using BallotStep = bus::ElectorateBody::Step;
 
 constexpr Millis kProposalTimeout{1000};
-// A proposer pauses this long after its first, second and later timeouts. On slow disks every proposal times out, and
-// each new one would keep the voters from their other work.
+// How long a proposer pauses after its first timeout, its second, and each later one. On slow disks every proposal
+// times out, and retries without a pause would keep the voters from their other work.
 constexpr Millis kPausesAfterTimeouts[] = {Millis(0), Millis(5000), Millis(30'000)};
 
 }  // namespace
@@ -41,8 +41,8 @@ void Voters::tick() {
   }
   end_overdue_proposal();
   if (proposer_.phase != Proposer::Phase::kIdle || now() < proposer_.not_before) return;
-  // Finish a proposal that this voter accepted long ago, since its proposer may have failed after ACCEPT. Otherwise
-  // this voter would never count as steady again.
+  // If this voter accepted a list long ago and has heard no decision, propose that list again: its proposer may have
+  // failed. Until a list is decided, this voter does not count as steady (see is_steady_voter()).
   const bool is_abandoned = saved_.accepted.version != 0 && (list().chosen || saved_.accepted.chosen) &&
                             now() - accepted_at_ > 3 * kProposalTimeout;
   if (is_abandoned && is_voter(*self_)) {
@@ -77,8 +77,8 @@ void Voters::ask(Proposer::Phase phase) {
   on_answer(self_->id, answer(question));
 }
 
-// Sends this node's ledger, and then the ballot. Majorities overlap only between consecutive versions of the list, so
-// each change must pass the voters' promises on.
+// Sends this node's ledger (the slot owners, votes and claims that it knows), and then the ballot. A majority of a
+// later list may share no voter with a majority of this one, so each change of the list must pass the promises on.
 void Voters::send_ballot(const Node& to, bus::ElectorateBody body) {
   if (!can_read(to, body.value)) return;
   links_->send_claim(to, bus::ClaimBody::Step::kPromises);
@@ -96,8 +96,8 @@ bus::ElectorateBody Voters::answer(const bus::ElectorateBody& question) {
     if (question.founder == list().founder && question.version <= list().version) reply.value = list();
     return reply;
   }
-  // Accept only a safe change of the list. If some voter has accepted the value before, do not compare it with the
-  // present slot owners: it may be decided already, so it must stay acceptable when they change.
+  // Accept only a safe change of the list. The check normally uses the present slot owners. But a value that a voter
+  // has accepted before may be decided already, so it must stay acceptable even if the slot owners have changed since.
   const bool is_accept = question.step == BallotStep::kAccept;
   if (is_accept &&
       !is_one_change(list(), question.value, question.accepted_round != 0 ? question.value.voters : slot_owners()))
@@ -115,7 +115,8 @@ bus::ElectorateBody Voters::answer(const bus::ElectorateBody& question) {
   saved_.accepted = question.value;
   accepted_at_ = now();
   step_->changed(Urgency::kTick);
-  // Tell the slot owners now that this voter is no longer steady. One of them may be serving only because it was.
+  // Tell the slot owners at once that this voter has accepted a next list. A primary that reaches just half of the
+  // voters may serve only while none of those voters has accepted one (see meets_every_majority()).
   for (const Node* n : *nodes_) {
     if (n != self_ && is_slot_owner(*n) && n->is_guccho() && is_voter(*n)) gossip_->send_ping(*n);
   }
@@ -123,8 +124,8 @@ bus::ElectorateBody Voters::answer(const bus::ElectorateBody& question) {
   return reply;
 }
 
-// True if a majority has answered. Under a joint list, a primary that may have been replaced does not count as a slot
-// owner, because the answers must carry each group's promises to the other group.
+// True if a majority has answered. A joint list needs majorities of both the listed nodes and the slot owners, so that
+// each group learns the other's promises. A primary that may have been replaced does not count as a slot owner.
 bool Voters::has_enough_answers() const {
   if (!list().joint) return proposer_.answers.size() >= quorum();
   Tally answered = tally();
@@ -142,7 +143,7 @@ void Voters::on_refusal(const bus::ElectorateBody& reply) {
 }
 
 void Voters::on_answer(const NodeId& voter, const bus::ElectorateBody& reply) {
-  // Ignore a late answer: the voter may have restarted and lost its promise since (lost_promises.cc).
+  // Ignore an answer after the timeout. By then, its sender may have restarted and lost its promise (lost_promises.cc).
   if (proposer_.phase == Proposer::Phase::kIdle || now() - proposer_.started > kProposalTimeout) return;
   if (reply.version != list().version + 1 || reply.founder != list().founder) return;
   if (reply.ballot_round != proposer_.round || reply.ballot_node != self_->id) return;

@@ -1,4 +1,5 @@
-// Steers the list towards voters in different zones, and back to the classic voters when a node needs those.
+// Changes the voter list step by step until its voters are spread over the zones. If a node cannot use such a list, or
+// asks not to, returns to the classic rules (classic_voters.cc).
 #include <set>
 #include <tuple>
 
@@ -12,7 +13,8 @@
 namespace guccho::cluster {
 namespace {
 
-// A new list cancels the elections that are under way, so the target must have been stable for this long.
+// The list changes only after the wanted set of voters has stayed the same for this long, because each change cancels
+// the running elections.
 constexpr Millis kTargetSettles{1000};
 // A failed voter keeps its seat for this many node timeouts.
 constexpr int kSeatKept = 10;
@@ -28,8 +30,8 @@ bool ListPlanner::holds_our_list(const Node& node) const {
          (node.generation_heard && links_->is_reachable(node) && !node.own.unsure && voters_->names_our_list(node.own));
 }
 
-// True if this cluster was joined with another one: a slot owner holds a list of another founder, or so many slot
-// owners hold no list that they will never adopt ours.
+// True if this cluster was joined with another one. One sign is a slot owner with an unrelated voter list. The other is
+// that at least half of the slot owners hold no list: they adopt this node's list only if most of them hold it already.
 bool ListPlanner::has_joined_another_cluster() const {
   size_t without_list = 0;
   for (const Node* n : *nodes_) {
@@ -62,8 +64,9 @@ bool ListPlanner::has_settled(const VoterChoice& choice) {
   return !target_.empty() && now() - target_since_ >= kTargetSettles;
 }
 
-// True if a change towards `choice` might spread the voters worse than now. That is possible when the zone and machine
-// of a present voter are unknown, and `choice` does not survive the loss of a zone (or, with one zone, of a machine).
+// True if a change towards `choice` might spread the voters worse than now. Two things must hold. First, the location
+// of a present voter is unknown, so the present spread is unknown too. Second, `choice` would lose its majority if a
+// zone failed. In a cluster with a single zone, the second test is about machines.
 bool ListPlanner::may_worsen_balance(const VoterChoice& choice) const {
   std::set<std::string_view> zones;
   bool knows_all_places = true;
@@ -96,8 +99,9 @@ bus::VoterList ListPlanner::with_seat_changed(const NodeId& id) const {
   return next;
 }
 
-// Returns a list that is one voter closer to `target`. Additions and removals alternate. A voter is added in the zone
-// and on the machine with the fewest voters. An unreachable voter is removed first, then one from where the most are.
+// Returns the list with one voter added or removed, to bring it closer to `target`. It adds unless the list is longer
+// than `target`. An addition prefers the zone, and then the machine, with the fewest voters. A removal prefers an
+// unreachable voter, and then the zone and machine with the most voters.
 ListPlanner::Plan ListPlanner::step_towards(const std::vector<NodeId>& target) const {
   const bool adds = list().voters.size() <= target.size();
   std::vector<const Node*> due;
@@ -121,7 +125,7 @@ ListPlanner::Plan ListPlanner::step_towards(const std::vector<NodeId>& target) c
 ListPlanner::Plan ListPlanner::keep_chosen() {
   const std::vector<NodeId>& voters = list().voters;
   const auto forgotten = std::ranges::find_if(voters, [&](const NodeId& id) { return !nodes_->contains(id); });
-  // If fewer than three known voters are left, first add any node that holds the list, wherever it runs.
+  // If fewer than three voters are left, not counting a forgotten one, first add any node that holds the list.
   if (voters.size() - (forgotten != voters.end() ? 1 : 0) < kMinVoters) {
     if (voters.size() <= 1) return next_classic_list();
     for (const Node* n : *nodes_) {
@@ -139,13 +143,14 @@ ListPlanner::Plan ListPlanner::return_to_classic() {
   if (voters_->is_small_list() || has_joined_another_cluster()) return next_classic_list();
   size_t present = 0;
   for (const Node* n : *nodes_) {
-    // A voter of an older release cannot read a joint list. So move to the slot owners one voter at a time instead.
+    // The normal way back is a joint list, under which both the listed nodes and the slot owners vote. A voter of an
+    // older release cannot read such a list. So change the list one voter at a time instead.
     if (n->version.lacks_healing() && (has_seat(*n) || is_slot_owner(*n))) return next_classic_list();
     present += is_slot_owner(*n) && holds_our_list(*n) ? 1 : 0;
   }
   if (!voters_->wants_primaries()) return next_version(false);
-  // Hand over to the slot owners only if a majority of them runs. Until then, keep the chosen voters, which can elect
-  // replacements for the failed owners.
+  // Let the slot owners vote again only if a majority of them is running. Until then, keep the listed voters, which can
+  // elect replacements for the failed owners.
   return 2 * present > voters_->slot_owner_count() ? joint_list(list().voters) : keep_chosen();
 }
 

@@ -15,8 +15,9 @@ bus::VoterList ListPlanner::next_version(bool is_chosen) const {
   return {.version = list().version + 1, .founder = list().founder, .voters = list().voters, .chosen = is_chosen};
 }
 
-// The proposer is the reachable voter with the smallest ID. It must own slots, unless the list is a chosen one or no
-// voter owns slots. This node does not defer to a node of an older release, which could not end a joint list.
+// The proposer is the reachable voter with the smallest ID. If any voter owns slots, only slot owners are considered,
+// except on a list chosen by zone. Peers of an older release are skipped: they could not finish a switch between slot
+// owners and chosen voters (a joint list).
 bool ListPlanner::is_proposer() const {
   const auto is_ours = [&](const Node* n) { return voters_->is_voter(*n) && !voters_->has_another_founder(*n); };
   const bool needs_owner =
@@ -41,7 +42,8 @@ ListPlanner::Plan ListPlanner::next_list() {
   return list().primaries ? joint_list(target_) : next_version(true);
 }
 
-// Returns the list with one voter fewer, or nullopt once the list is small. It never removes this node.
+// Shrinks the list so that it can be given up for another cluster's list. Returns it without one voter, never this
+// node. Returns nullopt once fewer than three voters are left.
 ListPlanner::Plan ListPlanner::yield_to_rival() const {
   if (!decides_by_vote(list())) return std::nullopt;
   bus::VoterList next = next_version(false);
@@ -49,8 +51,8 @@ ListPlanner::Plan ListPlanner::yield_to_rival() const {
   return next;
 }
 
-// Returns false while a sole voter briefly waits for reachable nodes to get its list. It then adds them all in one
-// version, since a list of two would not survive the failure of the new voter.
+// True if voters may be added now. The only voter of a new list first waits briefly until all reachable nodes hold the
+// list, so that it can add them all at once. A list of just two voters would be stuck if the new one failed.
 bool ListPlanner::may_add_newcomers() const {
   if (list().voters.size() != 1 || voters_->held_since() <= now() - kFoundingDelay) return true;
   return std::ranges::none_of(*nodes_, [&](const Node* n) {
@@ -79,7 +81,7 @@ ListPlanner::Plan ListPlanner::next_classic_list() const {
   }
   const auto should_vote = [&](const Node* n) { return n != nullptr && (!primaries || is_slot_owner(*n)); };
   const bool is_alone = list().voters.size() == 1;
-  // Removals come first, since a forgotten node makes each majority harder to reach.
+  // Remove voters before adding any. A forgotten node that stays on the list makes a majority harder to reach.
   for (const NodeId& id : list().voters) {
     if (is_alone || should_vote(nodes_->find(id))) continue;
     std::erase(next.voters, id);

@@ -14,12 +14,13 @@ class ListPlanner : Context {
  public:
   using Context::Context;
 
-  // True if this node is the one that should propose. A single proposer avoids competing ballots, but several are safe.
+  // True if this node should propose the next list. Only one node does so, to avoid competing ballots. Several
+  // proposers would still be safe.
   bool is_proposer() const;
   // Returns the next version to propose, or nullopt if the list should stay as it is.
   std::optional<bus::VoterList> next_list();
-  // True if the cluster may switch to chosen voters: all nodes answer and support them, and the nodes' zones and
-  // machines have allowed the same useful list for a while.
+  // True if the cluster may switch to voters chosen by zone and machine. All nodes must answer and support that. The
+  // choice must have been stable for a while, and must be an improvement on the present voters.
   bool may_begin_to_choose();
 
  private:

@@ -1,8 +1,8 @@
-// Handles a voter that has lost its promises, through the loss of its state file or a soft CLUSTER RESET. The voter may
-// have helped to decide a newer list than the one that it holds, so it stops voting.
+// Handles a voter that has lost its promises, through the loss of its state file or a soft CLUSTER RESET. It may have
+// helped to decide a newer voter list and forgotten that, so it stops voting.
 //
-// The voter resumes once it knows that no newer list exists. A majority must accept a newer list, and each voter shows
-// in all its messages whether it has accepted one. So it is enough that half of the voters show that they have not.
+// The voter resumes once it knows that no newer list exists. A newer list would have been accepted by a majority, and
+// each message says whether its sender has accepted one. So there is none if half of the voters say that they have not.
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/voters/voters.h"
@@ -10,7 +10,7 @@
 namespace guccho::cluster {
 namespace {
 
-// After this time, every proposal that may have counted a lost promise has ended.
+// A voter that has lost its promises waits this long. By then, each proposal that relied on one of them has timed out.
 constexpr Millis kProposalsEnded{1500};
 
 }  // namespace
@@ -33,8 +33,8 @@ void Voters::start() {
       "others have shown that nothing depends on that.");
 }
 
-// Drops the list. After a soft reset, a node that held a list becomes unsure, since it may rejoin its cluster under the
-// same ID.
+// Drops the voter list for CLUSTER RESET. After a soft reset the node keeps its ID, and may rejoin its cluster without
+// its promises. So if it held a list, it becomes unsure, and does not vote for now.
 void Voters::reset(bool is_hard) {
   has_forgotten_ = !is_hard && (has_forgotten_ || list().version != 0);
   hold({.unsure = has_forgotten_});
@@ -43,14 +43,14 @@ void Voters::reset(bool is_hard) {
   proposer_ = {};
 }
 
-// True if the peer is reachable, holds our list and has accepted no next one. This information is newer than the loss
-// of our promises, because a start and a reset both clear what the peers have said.
+// True if the peer is reachable, holds the same list as this node, and has accepted no next version. The peer must have
+// said so after this node lost its promises, because a start and a reset both clear what the peers have said.
 bool Voters::shows_our_list(const Node& node) const {
   return links_->is_reachable(node) && node.own.meant && is_steady_voter(node);
 }
 
-// True if the peers confirm that the slot owners vote. This node has then lost nothing that matters: its last vote is
-// in nodes.conf, and no list is in use.
+// True if the peers confirm that the slot owners vote, and not a list. The lost state then does not matter: it was
+// about a voter list, and the epoch of this node's last vote is still in nodes.conf.
 bool Voters::peers_say_primaries_vote() const {
   if (votes_by_list() || !wants_primaries()) return false;
   bool is_told = false;
@@ -67,7 +67,8 @@ bool Voters::peers_say_primaries_vote() const {
 }
 
 bool Voters::rules_out_unknown_list() const {
-  // A newer list is also ruled out if all peers have answered and none shows one, even if some of them are unsure too.
+  // No newer list exists if every peer has answered and none shows one. That holds even if some peers have lost their
+  // promises too.
   const bool all_agree = std::ranges::all_of(*nodes_, [&](const Node* n) {
     return !n->is_peer() || shows_our_list(*n) ||
            (links_->is_reachable(*n) && (n->is_redis() || (n->own.unsure && names_our_list(n->own))));

@@ -8,8 +8,8 @@
 namespace guccho::cluster {
 namespace {
 
-// A replacement list skips at least this many versions, to outrank any list that the lost voters may have decided. It
-// skips a random number more, since two administrators may replace the list on both sides of a partition.
+// A list that is replaced by order skips at least this many versions, to outrank any list that the lost voters may have
+// decided. A random number is added, so that replacements on two sides of a partition get different versions.
 constexpr uint64_t kMinVersionsSkipped = 1000;
 
 }  // namespace

@@ -11,8 +11,8 @@ void Voters::hold(ElectorateState state) {
   list_digest_ = electorate_digest(list());
 }
 
-// Even one Redis replica makes the slot owners vote. As a candidate it counts only their votes, and their majority need
-// not overlap with a majority of the list.
+// A single Redis replica is enough to make the slot owners vote. If it stands for election, it counts only the slot
+// owners' votes. A majority of them might share no voter with a majority of a voter list.
 bool Voters::wants_primaries() const {
   return slot_owner_count() >= kMinVoters || std::ranges::any_of(*nodes_, [](const Node* n) {
            return n->is_redis() && (n->is_replica() || n->owns_slots());
@@ -60,7 +60,8 @@ bool Voters::is_steady_voter(const Node& node) const {
 bool Voters::may_elect_for(const Node& primary, uint64_t candidate_tag) const {
   const uint64_t tag = primary.own.electorate_tag;
   if (tag != 0 && same_founder(tag, candidate_tag)) return true;
-  // If we have not heard the primary's list since this process started, assume that it uses the same voters as we do.
+  // The primary is not known to hold the candidate's list. Refuse if this node knows that the primary uses other
+  // voters. If it has not heard from the primary since its own start, it assumes that both use the same voters.
   return votes_by_list() ? !primary.own.meant && !primary.is_redis() : !primary.own.by_list;
 }
 
@@ -91,14 +92,14 @@ bool Voters::reaches_quorum() const {
   return reached.is_majority();
 }
 
-// Under a list, exactly half of the voters is also enough, since the other half can elect nobody. Only steady voters
-// count for that half: a voter that has accepted a shorter list may be part of a smaller majority.
+// If only a list votes, hearing exactly half of its voters is enough, since the other half is no majority. But none of
+// the heard half may have accepted a next list: that list may be shorter, so the other half could be a majority of it.
 bool Voters::meets_every_majority(const Tally& heard, const Tally& steady) const {
   return heard.is_majority() || (!votes_by_primaries() && !may_have_accepted() && steady.prevents_majority());
 }
 
-// True if this node has lost its list in a cluster with fewer than three slot owners. The other nodes may still hold
-// that list, and may have elected a replacement for this node.
+// True if this node may have been replaced without knowing it. It has lost its voter list, and the cluster has fewer
+// than three slot owners. The other nodes may still hold that list, and may have used it to elect a replacement.
 bool Voters::may_be_replaced_unseen() const {
   return is_unsure() && list().version == 0 && !is_alone_by_order_ && slot_owner_count() < kMinVoters &&
          nodes_->size() >= kMinVoters;

@@ -1,5 +1,5 @@
-// Counts the voters that agree on something. A joint list needs two majorities: one of the listed nodes, and one of the
-// primaries that own slots.
+// Counts the voters that agree on something. If both the listed nodes and the slot owners vote (a joint list), each of
+// the two groups needs its own majority.
 #pragma once
 
 #include "node/cluster/common/node.h"
@@ -21,7 +21,8 @@ class Tally {
   Tally(const bus::VoterList& list, Group listed, Group primaries)
       : list_(list), listed_(listed), primaries_(primaries) {}
 
-  // Counts the node if it is a voter. With `may_have_successor`, it counts as a listed voter but not as a slot owner.
+  // Counts the node if it is a voter. Pass `may_have_successor` for a primary that an election may have replaced. Such
+  // a node still counts among the listed voters, but not among the slot owners.
   void add(const Node& node, bool may_have_successor = false) {
     if (is_on_list(list_, node.id)) ++listed_.counted;
     if (is_slot_owner(node) && !may_have_successor) ++primaries_.counted;

@@ -1,4 +1,4 @@
-// The choice depends on the nominees alone, so every proposer steers towards the same list.
+// Chooses the voters. The result depends only on the nominees, so all proposers aim at the same list.
 #include "node/cluster/voters/voter_choice.h"
 
 #include <algorithm>
@@ -18,8 +18,8 @@ std::string_view place_of(const Nominee& nominee, FailureDomain domain) {
   return domain == FailureDomain::kZone ? nominee.zone : nominee.machine;
 }
 
-// Returns the greatest odd size of a list in which every place (a zone, machine or node, as `domain` says) has less
-// than half of the voters. Returns 0 if there is no such list.
+// Returns the size of the longest possible list: an odd number of voters, of which no zone has half or more. `domain`
+// can apply that limit to machines or nodes instead. Returns 0 if there is no such list.
 size_t longest_list(const std::vector<const Nominee*>& nominees, FailureDomain domain) {
   Seats offered;
   for (const Nominee* nominee : nominees) ++offered[place_of(*nominee, domain)];
@@ -31,8 +31,9 @@ size_t longest_list(const std::vector<const Nominee*>& nominees, FailureDomain d
   return 0;
 }
 
-// Picks the voters. Zones get their seats in turn, so a zone keeps its share during an outage. After that, reachable
-// nodes are preferred, and then primaries, so that the primaries can serve without their replicas.
+// Picks the voters one by one. The zones take turns, so a zone keeps its share of the voters even while it is down.
+// Next, a reachable node goes before an unreachable one. Then a primary goes before a replica, so that the primaries
+// can keep a majority without their replicas.
 std::vector<NodeId> fill_seats(std::vector<const Nominee*> nominees, FailureDomain domain) {
   const size_t size = longest_list(nominees, domain);
   Seats by_place;

@@ -1,4 +1,4 @@
-// Chooses voters so that no zone, or else no machine, has half of them.
+// Chooses voters so that each zone has less than half of them. If that is impossible, it tries the same for machines.
 #pragma once
 
 #include <cstdint>
@@ -12,8 +12,8 @@ namespace guccho::cluster {
 
 // The list is kept short because each voter syncs a file for each election and each slot move.
 inline constexpr size_t kMaxChosenVoters = 15;
-// With more classic voters than this, the cluster chooses a list even if that protects against no zone or machine
-// failure. The reason is traffic: each voter watches all nodes.
+// If more nodes than this would vote, the cluster chooses a shorter list even if it cannot spread the voters over zones
+// or machines. This limits traffic, since each voter watches all nodes.
 inline constexpr size_t kMaxClassicVoters = 32;
 
 struct Nominee {
@@ -21,7 +21,7 @@ struct Nominee {
   std::string_view zone;
   std::string_view machine;
   bool is_primary = false;
-  bool is_away = false;  // a present voter that is unreachable
+  bool is_away = false;  // true if the node is a voter now, and is unreachable
 };
 
 // What can fail as a whole, from the smallest unit to the largest.
@@ -32,8 +32,8 @@ struct VoterChoice {
   FailureDomain survives = FailureDomain::kNode;
 };
 
-// Returns the longest list that keeps a majority when any one zone fails, or else any one machine, or else any one
-// node. It includes nominees with `is_away` only if no such list exists without them.
+// Returns the longest list that keeps a majority when any one zone fails. If there is none, it tries the same for one
+// machine, and then for one node. At each level, it uses unreachable nominees only if it finds no list without them.
 VoterChoice choose_voters(std::span<const Nominee> nominees);
 
 }  // namespace guccho::cluster

@@ -10,10 +10,10 @@ namespace guccho::cluster {
 
 // With fewer voters, the loss of one leaves no majority.
 inline constexpr size_t kMinVoters = 3;
-// The first list is founded only after no slot has changed its owner for this long. In a new cluster, several nodes
-// become primaries at the same time, and each of them would otherwise found its own list.
+// A node starts the first voter list only after the slot owners have been unchanged for this long. In a new cluster,
+// several nodes become primaries at the same time, and each of them would otherwise start its own list.
 inline constexpr Millis kFoundingDelay{2000};
-// The list of another founder counts as gone if no peer has shown it for this long.
+// After two clusters were joined, the other cluster's list counts as gone once no peer has shown it for this long.
 inline constexpr Millis kRivalForgotten{10000};
 
 bool is_on_list(const bus::VoterList& list, const NodeId& id);
@@ -24,16 +24,17 @@ void add_voter(bus::VoterList& list, const NodeId& id);
 // True if `to` is a safe next version of `from`, so that their majorities always overlap. The safe changes are:
 // - one voter is added or removed;
 // - a sole voter adds any number of others;
-// - the voting rule changes, and either the voters stay the same or one of the two lists is joint.
+// - the voting rule changes, but the voters stay the same;
+// - the change begins or ends a joint list, under which both the listed nodes and the slot owners vote.
 // `slot_owners` must be sorted.
 bool is_one_change(const bus::VoterList& from, const bus::VoterList& to, const std::vector<NodeId>& slot_owners);
 
-// Returns the tag that identifies a list in message headers: its version and the first 32 bits of its founder's ID. The
-// tag 0 means that a node has no list.
+// Returns the tag that identifies a list in message headers. It consists of the list's version and the first 32 bits of
+// the ID of the node that started the list (its founder). The tag 0 means that a node has no list.
 uint64_t electorate_tag(const bus::VoterList& list);
 // Returns a hash that tells two lists with the same tag apart. It is never 0.
 uint32_t electorate_digest(const bus::VoterList& list);
-// True if the two tags have the same founder, which makes their lists versions of one list.
+// True if the two tags name versions of the same list, that is, lists started by the same node (the founder).
 bool same_founder(uint64_t tag, uint64_t other_tag);
 
 inline bool holds_version_of(const Node& node, const bus::VoterList& list) {

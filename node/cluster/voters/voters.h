@@ -5,8 +5,8 @@
 //
 // States:    the proposer is Idle -> Preparing -> Accepting -> Idle. A node that may have lost its promises is
 //            *unsure*. It neither votes nor stands for election.
-// Messages:  PREPARE, PROMISE, ACCEPT, ACCEPTED and REFUSE, each preceded by the sender's ledger. Heartbeats
-//            spread a decided list.
+// Messages:  PREPARE, PROMISE, ACCEPT, ACCEPTED and REFUSE, each preceded by the sender's other promises as a voter
+//            (its ledger, see acceptor.h). Heartbeats spread a decided list.
 // Saved:     the state file has the list, the promised ballot, the accepted value, and whether this node is unsure.
 // Waits:     a proposal ends after a second. A node stays unsure until enough other voters have shown their lists.
 #pragma once
@@ -41,22 +41,22 @@ class Voters : Context {
 
   // --- the list (majorities.cc) ---
   const bus::VoterList& list() const { return saved_.list; }
-  // Return the tag and the digest by which each message header identifies this node's list (voter_list.h).
+  // Each message header identifies the sender's voter list by this tag and this digest (voter_list.h).
   uint64_t list_tag() const { return list_tag_; }
   uint32_t list_digest() const { return list_digest_; }
-  // Say which group votes: the nodes on the list, or the slot owners. Both are true while the list is joint.
+  // These two tell whether the listed nodes vote, and whether the slot owners vote. If both do, the list is *joint*.
   bool votes_by_list() const { return list().version != 0 && !list().primaries; }
   bool votes_by_primaries() const { return !votes_by_list() || list().joint; }
   // True if the slot owners should vote: there are at least three, or a Redis node is a replica or owns slots.
   bool wants_primaries() const;
-  // True if the voters are a *small list*: one with fewer than three voters, which elects nobody.
+  // True if this node's list is in force and has fewer than three voters. Such a *small list* elects nobody.
   bool is_small_list() const { return votes_by_list() && !decides_by_vote(list()); }
-  // True if this node has accepted a small list as the next version. That version may be decided already, so this node
-  // must neither vote nor stand for election under the present list.
+  // True if this node has accepted a next list of fewer than three voters. That list may be decided already, so this
+  // node must neither vote nor stand for election under the present list.
   bool accepted_small_list() const;
   bool no_automatic_failover() const;
-  // True if this node is on a small list and has accepted no next one. The other nodes can then decide nothing without
-  // this node, not even the next list.
+  // True if this node is on a list of one or two voters, and has accepted no next list. Every majority then includes
+  // this node, so the others can decide nothing without it, not even a change of the list.
   bool decides_nothing_without_us() const;
   bool is_unsure() const { return saved_.unsure; }
   // True if this node may have been a voter under its present ID, and has lost the promises that it made then.
@@ -70,33 +70,35 @@ class Voters : Context {
 
   // --- the nodes (majorities.cc) ---
   bool is_voter(const Node& node) const;
-  // True if the node's failure reports count. The judges are the voters (of a joint list, only the listed ones). Under
-  // a small list they are the slot owners, so that clients still learn of a failure.
+  // True if the node's failure reports count towards FAIL. If a list of three or more voters is in force, only the
+  // listed nodes count. Otherwise the slot owners count, so that clients learn of a failure even without elections.
   bool is_judge(const Node& node) const;
   bool names_our_list(const bus::OwnHeader& own) const;
   bool has_our_founder(const Node& node) const;
   bool has_another_founder(const Node& node) const;
-  // True if the node holds our list and has accepted no next one. Such a voter cannot have voted under another list.
+  // True if `node` holds the same list as this node and has accepted no next version. Such a *steady* voter cannot have
+  // voted under another list.
   bool is_steady_voter(const Node& node) const;
-  // Returns false if the primary uses other voters than its candidate does. Those voters could elect a second replica
-  // in the same epoch.
+  // True if this voter may help a candidate to replace `primary`. It must not if the primary holds another voter list
+  // than the candidate (`candidate_tag`): the voters of that list could elect a second replica in the same epoch.
   bool may_elect_for(const Node& primary, uint64_t candidate_tag) const;
 
   // --- counting (majorities.cc) ---
   // Returns an empty count for the present voters.
   Tally tally() const;
   size_t slot_owner_count() const;
-  // Returns the number of voters. For a joint list, it counts only the listed nodes.
+  // Returns the number of voters. If both the list and the slot owners vote (a joint list), returns the list's size.
   size_t voter_count() const { return votes_by_list() ? list().voters.size() : slot_owner_count(); }
   size_t judges_needed() const { return (is_small_list() ? slot_owner_count() : voter_count()) / 2 + 1; }
   bool reaches_quorum() const;
-  // True if every possible majority includes one of the `heard` voters. `steady` counts those of them for which
-  // is_steady_voter() is true.
+  // True if every possible majority includes one of the `heard` voters. `steady` counts the heard voters that hold this
+  // node's list and have accepted no next version.
   bool meets_every_majority(const Tally& heard, const Tally& steady) const;
   // Returns the cached counts, which may be stale. update_census() and slot_owner_count() refresh them.
   const Census& census() const { return census_; }
   void update_census() const;
-  // Called when an administrator accepts the loss of this primary's data.
+  // Called when an administrator accepts the loss of this primary's data. From then on, a lost voter list no longer
+  // keeps this node from serving (see may_be_replaced_unseen()).
   void note_alone_by_order() { is_alone_by_order_ = true; }
 
   // --- the agreement on the next list (agreement.cc) ---
@@ -105,24 +107,24 @@ class Voters : Context {
   void abandon_proposal() { proposer_.phase = Proposer::Phase::kIdle; }
   void audit() const;
 
-  // --- lists that need no agreement (adoption.cc) ---
+  // --- starting a list, and adopting a peer's list (adoption.cc) ---
   void on_voter_list(const Node& sender, const bus::VoterList& told);
   void on_promises(const Node& sender, const bus::Header& h);
   void on_promises_request(const Node& sender);
 
   // --- voters that are gone (lost_voters.cc) ---
-  // True if `node` must not be forgotten, because the other reachable voters are too few to change the list.
+  // True if CLUSTER FORGET must not remove `node`, because the other reachable voters are too few to change the list.
   bool is_vote_needed(const Node& node) const;
   void report_lost_voters();
-  // Replaces the list for CLUSTER FAILOVER TAKEOVER on a primary. Does nothing and returns false unless so many voters
-  // were forgotten that no majority is left.
+  // Called for CLUSTER FAILOVER TAKEOVER on a primary. If so many voters were forgotten that no majority is left, makes
+  // a list of the remaining ones and returns true. Otherwise does nothing.
   bool found_list_again();
   bool majority_has_ended(const std::vector<NodeId>& ended) const;
-  // Makes a new list without the `ended` voters and the forgotten ones. No other voter is asked.
+  // Makes a new list without the terminated (`ended`) voters and the forgotten ones. No other voter is asked.
   void drop_voters(const std::vector<NodeId>& ended);
   Answer handle(const request::DropVoters& r);
 
-  // --- this node's own memory (lost_promises.cc) ---
+  // --- saving this node's promises, and losing them (lost_promises.cc) ---
   void restore(const PersistedData& stored);
   void store(OwnState& state) const;
   void start();
@@ -145,9 +147,9 @@ class Voters : Context {
   struct Rival {
     NodeId founder;
     std::optional<Instant> heard_at;
-    NodeId logged_founder;  // the founder of the last list that was logged as not taken
+    NodeId logged_founder;  // identifies the last list whose rejection was logged, to log it only once
   };
-  // Records when a peer last sent its ledger for a change of the list, and which list the peer held then.
+  // When a peer last passed on its promises for a change of the voter list, and which list it held then.
   struct Handover {
     Instant at{};
     uint64_t list_tag = 0;
