@@ -30,8 +30,8 @@ void ManualFailover::end() {
   step_->changed(Urgency::kNow);
 }
 
-// Pauses this primary's writes for its replica's failover. The workers get twice the failover timeout as their limit,
-// so that they accept no write before the news of a late win arrives.
+// Pauses this primary's writes for its replica's failover. The workers stay paused for up to twice the failover
+// timeout. If the replica wins at the last moment, the news then has time to arrive before they accept writes again.
 void ManualFailover::on_pause_request(const Node& sender) {
   if (!self_->is_primary() || sender.primary != self_ || recovery_->is_awaiting_takeover() ||
       recovery_->is_asking_replicas())

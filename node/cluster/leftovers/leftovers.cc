@@ -1,4 +1,4 @@
-// This is the only place in the core that orders the deletion of keys in single slots.
+// This is the only place in the core that orders the runtime to delete the keys of individual slots.
 #include "node/cluster/leftovers/leftovers.h"
 
 #include <fmt/core.h>
@@ -31,8 +31,8 @@ SlotSet Leftovers::unproven_among(const SlotSet& slots) const {
   return unproven -= proven_;
 }
 
-// Records a proof that the keys of these slots may be deleted. The proof must not reach the disk before nodes.conf has
-// the slots' new owner.
+// Records that the keys of these slots may be deleted, because their move has ended. This record (a proof) must not
+// reach the disk before nodes.conf has the slots' new owner.
 void Leftovers::note_ended_move(const SlotSet& slots) {
   if (slots.empty()) return;
   proven_ |= slots;
@@ -83,15 +83,15 @@ void Leftovers::on_event(const DatasetLoaded& e) {
   keep_as_spare(unproven);
 }
 
-// Withdraws the proofs for slots that this node owns. A replica withdraws all proofs, because it holds its primary's
-// data, to which the proofs do not apply.
+// Withdraws the permission to delete keys (the proof) for each slot that this node now owns. A replica withdraws it for
+// all slots: the proofs were about this node's own keys, and it now holds its primary's.
 void Leftovers::withdraw_stale_proofs() {
   if (self_->is_replica()) return withdraw_proof(SlotSet(proven_));
   if (const auto owned = slots_->of(*self_)) withdraw_proof(*owned);
 }
 
-// Drops the spare keys if this node is still a primary after all primaries have answered for long enough. By then it is
-// clear that no node has replaced this one.
+// Spare keys are kept in case this node owns their slots again. Drops them if this node is still a primary after all
+// primaries have answered for long enough. By then it is clear that no other node has replaced it.
 void Leftovers::tick() {
   if (spare_.empty()) return;
   if (self_->is_replica()) return spare_.clear();
@@ -100,8 +100,8 @@ void Leftovers::tick() {
     drop_keys(foreign_among(std::exchange(spare_, {})));
 }
 
-// Drops the keys in `to_drop_` only once this primary knows that it has its shard's newest data. Until then it may have
-// to become a replica, and any deletion would force it into a full sync.
+// Drops the keys in `to_drop_`, but only once this primary knows that it has its shard's newest data. Until then it may
+// have to become a replica. Any deletion would make its data differ from its new primary's, and force a full sync.
 void Leftovers::review() {
   if (step_->changes.has_topology() || (self_->is_replica() && files_->will_save_state_file())) withdraw_stale_proofs();
   if (self_->is_replica()) to_drop_.reset();

@@ -1,9 +1,9 @@
 // Decides what happens to the keys that a primary holds in *foreign* slots, which other nodes own.
 // docs/internals/deletions.md has the design.
 //
-// States:    a foreign slot has a *proof* if a move has ended and the slot's owner is known to have the keys. The
-//            runtime deletes the keys of proven slots, and sets other foreign keys aside. *Spare* keys stay for a
-//            while, since this node may own their slots again.
+// States:    a foreign slot is *proven* (has a *proof*) if a move has ended and the slot's owner is known to have the
+//            keys. The runtime deletes the keys of proven slots. It sets other foreign keys aside in a file. *Spare*
+//            keys are foreign keys that stay for a while, since this node may own their slots again.
 // Messages:  none.
 // Saved:     the state file keeps a proof even after the keys are deleted, since older data files may bring the keys
 //            back. A proof is withdrawn when the slot can get new keys on this node.
@@ -22,17 +22,18 @@ class Leftovers : Context {
   using Context::Context;
 
   const SlotSet& proven() const { return proven_; }
-  // Returns the proven slots that still hold keys.
+  // Returns the slots that still hold keys here although a finished move allows their deletion.
   const SlotSet& remains() const { return remains_; }
   const SlotSet& spare() const { return spare_; }
-  // Returns those of the slots that belong to other nodes, are not moving here, and hold keys without a proof.
+  // Returns those of `slots` whose keys on this node may be the only copy. Such a slot belongs to another node and is
+  // not moving here, and no finished move shows that its owner has the keys.
   SlotSet unproven_among(const SlotSet& slots) const;
 
   void note_ended_move(const SlotSet& slots);
   void note_received(const SlotSet& slots) { remains_ -= slots; }
   void withdraw_proof(const SlotSet& slots);
   void keep_as_spare(const SlotSet& slots);
-  // Deletes the keys of proven slots, and sets the other keys aside. This node must own none of the slots.
+  // Empties slots that this node does not own. Deletes keys that the owner is known to have, and sets the others aside.
   void drop_keys(const SlotSet& foreign);
 
   void restore(const PersistedData& stored) { proven_ = stored.own.leftovers; }

@@ -39,7 +39,8 @@ OrRefusal<const Node*> SlotMoves::setslot_peer(Slot slot, const NodeId& id, std:
   return node;
 }
 
-// Tells the replicas of the open slots before the client gets its reply, since a replica takes over if this node fails.
+// Tells the replicas which slots are migrating or importing. That happens before the client gets its reply, because a
+// replica must continue those moves if this node fails.
 Answer SlotMoves::publish_open_slots() {
   files_->save_later();
   tell_replicas();
@@ -110,8 +111,8 @@ Answer SlotMoves::handle(const request::SetSlotNode& r) {
   return publish_change();
 }
 
-// Ends any import of the added slots, and tells the replicas. Otherwise the replicas would mistake new keys in these
-// slots for the leftovers of a move.
+// Called after ADDSLOTS. Ends any import of the added slots, and tells the replicas. Otherwise a replica could mistake
+// new keys in these slots for the leftovers of an earlier move.
 void SlotMoves::on_slots_added(const SlotSet& slots) {
   std::erase_if(open_.importing, [&](const auto& move) { return slots.contains(Slot(move.first)); });
   tell_replicas();

@@ -1,8 +1,8 @@
-// Asks the voters to decide a slot claim, and answers such requests. A majority decides.
+// Asks the voters to decide a slot claim (the proposal of a new owner), and answers such requests. A majority decides.
 //
-// A voter that holds a claim elects no replica of the claim's source or target. A voter that has voted for such a
-// replica accepts no claim until it hears the election's outcome. So either the move comes first and the election's
-// winner knows of the move, or the election comes first and the claim is never decided.
+// A move must not race with a failover of its source or its target. So a voter that has stored a claim elects no
+// replica of those two nodes. A voter that has voted for such a replica accepts no claim until it hears the election's
+// outcome. Either the move comes first and the winner knows of it, or the election comes first and the claim fails.
 #include <fmt/core.h>
 
 #include "node/cluster/election/election.h"
@@ -18,7 +18,7 @@ namespace guccho::cluster {
 namespace {
 
 constexpr Millis kAskForClaimAgain{100};
-// A node that holds another node's claim waits this long before it asks the voters, so that the source can ask first.
+// The source of a move should be the first to ask the voters. Other nodes that store its claim wait this long.
 constexpr Millis kHolderWaits{300};
 
 bool is_replica_in(const bus::Claim& claim, const Node& node) {
@@ -42,8 +42,9 @@ void SlotMoves::drop_claim(const bus::Claim& claim) {
   if (claim.from == self_->id) answer_hand_over(claim);
 }
 
-// Applies a decided claim, and sends it to all peers that know claims. The message includes the promises of the voters
-// that accepted it, because owning these slots may make the target a voter.
+// Applies a claim that a majority has accepted, and sends it to all peers that support claims. The new slots may make
+// the target a voter, and a new voter must honour earlier promises. So the message also carries the votes and claims
+// that the accepting voters have stored.
 void SlotMoves::announce(const Round& round) {
   const bus::Claim& claim = round.subject();
   SlotSet slots = SlotSet::of(claim.moved);
@@ -61,12 +62,12 @@ void SlotMoves::announce(const Round& round) {
   }
 }
 
-// Asks the voters to accept the claim. Also asks the replicas of the source and the target, so that a candidate among
-// those replicas gives up its election.
+// Asks the voters to accept the claim. The request also goes to the replicas of the source and of the target. If one of
+// them is running for election, the request makes it give up.
 void SlotMoves::ask_voters(Round& round) {
   const bus::Claim& claim = round.subject();
-  // In a large cluster, give a reachable source one more timeout to finish. If all voters asked each other whenever the
-  // source is slow, their messages would slow the source down further.
+  // In a large cluster, wait one more timeout if the source is reachable, so that it can finish asking by itself. If
+  // all voters asked each other whenever the source is slow, their messages would slow it down further.
   const Node* source = nodes_->find(claim.from);
   const bool leaves_it_to_source =
       gossip_->is_flat() && source != nullptr && source != self_ && links_->is_reachable(*source);
@@ -87,8 +88,8 @@ void SlotMoves::pursue(const bus::Claim& claim) {
   const std::optional<Objection> objection = acceptor_->judge(Proposal::of_claim(claim));
   const bool is_void = objection && objection->is_final();
   if (is_void) acceptor_->refuse_for_good(claim);
-  // Drop a void claim at once, except on its source. The source will serve the slots again, so it must first wait until
-  // half of the voters have refused the claim.
+  // A claim is void if this node will never accept it. Any node but the source can drop such a claim at once. The
+  // source would then serve the slots again, so it keeps the claim until half of the voters have refused it.
   if (is_void && claim.from != self_->id) return drop_claim(claim);
   Round& round = round_of(claim);
   if (round.is_lost(is_void)) return drop_claim(claim);

@@ -1,5 +1,5 @@
-// A primary tells its replicas of its moves, at each change and once a second. A replica that takes over keeps the open
-// slots open. It deletes unfinished copies, and the keys of slots that have moved away.
+// A primary tells its replicas of its moves, at each change and once a second. A replica that takes over continues the
+// key-by-key moves. It deletes the keys of unfinished incoming moves, and the keys of slots that have moved away.
 //
 // The news is sent as a module message, which Redis ignores. The text has one line for each slot:
 //   "> 5 ID"  slot 5 is migrating to the node ID
@@ -88,8 +88,8 @@ void SlotMoves::on_event(const PrimaryOrder& e) {
       break;
     case kAssigned:
     case kStable:
-      // Keep importing a slot that was assigned to our primary until the primary announces it, since the primary may
-      // fail first.
+      // If the slot was assigned to our primary, keep it marked as importing until the primary announces that it owns
+      // the slot. The primary may fail before that.
       if (e.node != primary->id) of_primary_.open.importing.erase(e.slot.value);
       of_primary_.open.migrating.erase(e.slot.value);
       break;
@@ -108,8 +108,8 @@ void SlotMoves::on_event(const PrimaryOrder& e) {
   }
 }
 
-// Remembers a claim whose source is our primary. The target's heartbeat may have arrived before the claim, so this also
-// marks the keys as useless in the slots that the target already owns.
+// If the claim moves slots away from our primary, remembers those slots. The target's heartbeat may have overtaken the
+// claim, so the target may already own some of them. Their keys are marked as no longer needed.
 void SlotMoves::note_claim_of_primary(const bus::Claim& claim) {
   if (self_->primary == nullptr || self_->primary->id != claim.from) return;
   claim_of_primary_ = {SlotSet::of(claim.moved), claim.to};
@@ -127,11 +127,12 @@ void SlotMoves::on_promotion() {
     if (slots_->owner(Slot(slot)) != self_ && nodes_->contains(peer)) open_.importing[slot] = peer;
   }
   for (const auto& [name, slots] : told.imports) {
-    // Discard the keys of an unfinished import, except in unclaimed slots: there the source may have deleted its own
-    // keys.
+    // Discard the keys of an unfinished import. Keep them if the slot's owner no longer announces the slot, because
+    // that owner may already have deleted its own copy.
     told.useless |= SlotSet::where([&](Slot s) { return slots.contains(s) && !slots_->is_unclaimed(s); });
   }
-  // Include slots that look empty, since keys may have arrived after the runtime's last report.
+  // Find the slots of other nodes, whose keys may have to go. Include slots that look empty, since keys may have
+  // arrived after the runtime last reported which slots have keys.
   const SlotSet foreign = SlotSet::where([&](Slot s) {
     return slots_->owner(s) != self_ && slots_->owner(s) != nullptr && !told.open.importing.contains(s.value);
   });

@@ -41,9 +41,9 @@ NodeId SlotMoves::target_of_move() const {
   return own_claim() != nullptr ? own_claim()->to : leaving_.peer;
 }
 
-// Owning no slots is not enough: an administrator may give slots to the target before their keys have arrived. A
-// running primary sets such keys aside. So a replica demands a proof that its keys have moved only if its primary is
-// unreachable.
+// It is not enough that the shard owns no slots: an administrator may have reassigned them before their keys moved. A
+// running primary saves such keys in a file, so a replica can rely on a primary that it reaches. If the primary is
+// unreachable, the replica itself must know that all its keys have moved.
 bool SlotMoves::has_moved_shard_to(const Node& target) const {
   const Node& primary = self_->shard_primary();
   if (primary.owns_slots()) return false;
@@ -89,7 +89,8 @@ void SlotMoves::print_open_slots(std::string& nodes_conf) const {
   for (const auto& [slot, peer] : open_.importing) print_moving(nodes_conf, Slot(slot), "-<-", peer);
 }
 
-// The state file does not say whether the target has offered a claim, so the target assumes that it has.
+// Restores the moves after a restart. The state file records an incoming move, but not whether this node has already
+// offered a claim for it. To be safe, assume that it has.
 void SlotMoves::restore(const PersistedData& stored) {
   const auto reopen = [this](const PersistedNode::Moving& move, PeersBySlot& peers) {
     if (!nodes_->contains(move.peer)) return with_unknown_peers_.push_back(move);
@@ -110,7 +111,7 @@ void SlotMoves::start() {
 }
 
 SlotMoves::Cause SlotMoves::on_new_owner(Slot slot, const Node& claimant) {
-  // If this node imports the slot key by key, continue the import from the new owner.
+  // If this node is importing the slot key by key, the slot's new owner becomes the source of that import.
   if (const auto import = open_.importing.find(slot.value); import != open_.importing.end())
     import->second = claimant.id;
   const auto migration = open_.migrating.find(slot.value);
@@ -120,8 +121,8 @@ SlotMoves::Cause SlotMoves::on_new_owner(Slot slot, const Node& claimant) {
   return is_by_key ? Cause::kMoveByKey : Cause::kUnexpected;
 }
 
-// Records which of the lost slots have left by a claim. Their keys may be deleted here, because a target offers a claim
-// only when its shard has all keys of those slots.
+// Records which of the lost slots were handed over in a move with a slot claim. This shard may delete their keys,
+// because the target offers a claim only when its own shard has all those keys.
 bool SlotMoves::on_shard_lost_slots(const Node& claimant, const SlotSet& lost, bool follows_new_owner) {
   const Node& primary = self_->shard_primary();
   const bus::Claim* claim = acceptor_->claim_about(primary.id);
@@ -135,7 +136,8 @@ bool SlotMoves::on_shard_lost_slots(const Node& claimant, const SlotSet& lost, b
   if (&primary == self_) {
     leftovers_->note_ended_move(moved);
   } else if (primary.version.knows_claims()) {
-    // Remember these slots here: our primary may fail before it deletes their keys or tells us about them.
+    // This replica must remember the lost slots itself. Its primary may fail before it deletes their keys or reports
+    // them.
     of_primary_.useless |= moved;
     if (!follows_new_owner) of_primary_.taken |= lost;
   }

@@ -4,13 +4,13 @@
 // source stores the claim and stops serving the slots. The claim is decided once a majority of the voters has stored
 // it. Only then does any node change the slots' owner.
 //
-// States:    the source is idle, then has leaving slots, and then holds its claim. The target goes
-//            NoArrival -> Copying -> Offered. Slots that SETSLOT has opened move key by key, without a vote.
-// Messages:  Ask, Accepted and Refused decide a claim. The source answers the target's Query with Idle if it has no
-//            claim. A primary tells its replicas of its moves, so that a successor can continue them.
-// Saved:     the acceptor saves claims. The state file has the target's arrival, and nodes.conf has the open slots.
-// Waits:     each holder of a claim asks the voters until a majority accepts it or half of them refuse it. The target
-//            keeps its copy until it owns the slots, the source is idle, or the slots have another owner.
+// States:    the source is idle, then sends the keys, and then stores the claim. The target goes
+//            NoArrival -> Copying -> Offered. CLUSTER SETSLOT moves a slot key by key instead, without a vote.
+// Messages:  Ask, Accepted and Refused decide a claim. The target asks for the outcome with Query, and a source without
+//            a claim answers Idle. A primary tells its replicas of its moves, so that a successor can continue them.
+// Saved:     the acceptor saves claims. The state file has the incoming move, and nodes.conf the SETSLOT moves.
+// Waits:     each node that stores a claim asks the voters until a majority accepts it or half of them refuse it. The
+//            target keeps its copy until it owns the slots, the source answers Idle, or a third node owns the slots.
 #pragma once
 
 #include <map>
@@ -35,12 +35,13 @@ class SlotMoves : Context {
 
   // --- the state, and calls from other protocols (slot_moves.cc) ---
   bool is_busy() const;
-  // True if an undecided claim may name this node. The node must then keep its config epoch, on which the claim relies.
+  // True if the voters may still be deciding a move to or from this node. The node must then not change its config
+  // epoch, because the move's claim is based on that epoch.
   bool has_open_claim() const;
   bool has_offered_claim() const { return std::holds_alternative<Offered>(target_); }
   bool is_arriving() const { return !std::holds_alternative<NoArrival>(target_); }
   bool is_importing_by_key(Slot slot) const { return open_.importing.contains(slot.value); }
-  // Returns true if the slot moves to this node in any way.
+  // True if the slot is moving to this node, whether key by key or as a whole.
   bool is_coming(Slot slot) const;
   // Returns the node to which this primary is moving whole slots, or a null ID if there is no such move.
   NodeId target_of_move() const;
@@ -53,7 +54,7 @@ class SlotMoves : Context {
   void start();
   // Called just before the slot passes to `claimant`. Returns the kind of move that explains the change, if any.
   Cause on_new_owner(Slot slot, const Node& claimant);
-  // Called when `claimant` has taken slots from this shard. Returns true if a slot claim covers some of the lost slots.
+  // Called when `claimant` has taken slots from this shard. Returns true if some of them left in a move with a vote.
   bool on_shard_lost_slots(const Node& claimant, const SlotSet& lost, bool follows_new_owner);
   void forget(const NodeId& peer);
   void on_demotion();
@@ -61,13 +62,13 @@ class SlotMoves : Context {
   void audit() const;
 
   // --- the source (source.cc) ---
-  // Returns false if a voter, or a node of the two shards, is too old to know claims.
+  // True if a move between these nodes can use a vote. All voters and both shards must be new enough to support claims.
   bool can_confirm(const Node& from, const Node& to) const;
-  // Returns an error if the voters could not confirm the claim now. This check only avoids a round that would fail.
+  // Returns an error if a vote on the claim would fail now. This only saves a futile vote: safety does not rely on it.
   Status check_voters(const bus::Claim& claim) const;
   Answer handle(const request::LeaveSlots& r);
-  // Stores the claim and starts asking the voters. Unless the call is refused, `request` is answered when the outcome
-  // is known.
+  // Stores the claim and starts asking the voters. Unless this call returns a refusal, the reply to `request` is sent
+  // later, when the voters have decided.
   OrRefusal<void> begin_hand_over(RequestId request, const bus::Claim& claim);
   void on_arrival_query(const Node& sender, const bus::Claim& query);
 
@@ -90,7 +91,8 @@ class SlotMoves : Context {
   void on_event(const PrimaryOrder& e);
   void on_promotion();
   void on_detach() { of_primary_ = {}; }
-  // Called when `successor` has taken the last slot of `peer`. Moves key by key then continue with `successor`.
+  // Called when `successor` has taken the last slot of `peer`. Key-by-key moves to or from `peer` then continue with
+  // `successor` instead.
   void replace_peer(const NodeId& peer, const NodeId& successor);
   void tick();
 
@@ -102,7 +104,7 @@ class SlotMoves : Context {
   void on_slots_added(const SlotSet& slots);
   void on_slots_removed(const SlotSet& slots);
 
-  // --- moves without a vote, when a node is too old to know claims (unconfirmed.cc) ---
+  // --- moves without a vote, when a node is too old to support claims (unconfirmed.cc) ---
   Answer handle(const request::ReceiveSlots& r);
   Answer handle(const request::ClaimReceived& r);
   Answer handle(const request::GiveSlots& r);
@@ -125,8 +127,8 @@ class SlotMoves : Context {
   struct Copying {
     Arrival arrival;
   };
-  // The target has offered a claim. The source may have stored it, and the voters can then decide it without the
-  // target.
+  // The target's state after it has sent its claim to the source. Once the source has stored the claim, the voters can
+  // decide it without asking the target again.
   struct Offered {
     Arrival arrival;
     uint64_t query_number = 0;
@@ -135,8 +137,8 @@ class SlotMoves : Context {
   // What a replica knows of its primary's moves.
   struct MovesOfPrimary {
     OpenSlots open;
-    SlotSet useless;                         // These hold only an unfinished copy, or keys that have moved away.
-    SlotSet taken;                           // Another shard has taken these slots, perhaps without a move.
+    SlotSet useless;                         // slots whose keys are an unfinished copy, or have moved away
+    SlotSet taken;                           // slots that another shard has taken, perhaps without moving their keys
     std::map<std::string, SlotSet> imports;  // the running imports of a Valkey primary, by name
   };
   struct DelayedReply {

@@ -50,7 +50,7 @@ OrRefusal<const Node*> SlotMoves::other_primary(const NodeId& id) const {
   return node;
 }
 
-// Refuses a new move while an earlier claim is open, or while this node may not have its shard's newest data. With
+// Refuses a new move while an earlier one is undecided, or while this node may lack its shard's newest data. With
 // outdated data, a source would send old keys, and a target would add keys to an old copy.
 OrRefusal<void> SlotMoves::check_settled() const {
   if (!recovery_->has_settled_data())
@@ -63,7 +63,8 @@ OrRefusal<void> SlotMoves::check_settled() const {
 Answer SlotMoves::handle(const request::LeaveSlots& r) {
   using enum Refusal::Kind;
   if (r.slots.empty()) {
-    // The move is over. Set aside the keys of slots that an administrator gave away before their keys had moved.
+    // An empty request ends the move. An administrator may have reassigned some of its slots before their keys had
+    // moved, so set those keys aside.
     SlotSet taken = leftovers_->unproven_among(std::exchange(leaving_, {}).slots);
     leftovers_->drop_keys(taken -= leftovers_->spare());
     return publish_change();
@@ -78,8 +79,8 @@ Answer SlotMoves::handle(const request::LeaveSlots& r) {
   }
   if (const auto settled = check_settled(); !settled) return std::unexpected(settled.error());
   if (is_arriving()) return refuse(kUndecided, kEarlierMove);
-  // Wait until a majority has stored our in-sync set. Before that, the previous primary may still be elected, and it
-  // may have other data in these slots.
+  // A new primary must wait until a majority has stored its first in-sync set. Until then, the previous primary may be
+  // elected again, and it may have different data in these slots.
   if (in_sync_->rule().closed)
     return refuse(kUndecided, "TRYAGAIN A majority has not stored this primary's roster yet");
   const bool is_confirmed = can_confirm(*self_, **target);
@@ -87,7 +88,8 @@ Answer SlotMoves::handle(const request::LeaveSlots& r) {
     return refuse(kUndecided, "TRYAGAIN " + ready.error().text);
   leaving_ = {r.slots, r.to};
   (void)publish_change();
-  // Announce the move to the replicas now. If they first heard that the slots are gone, they would set the keys aside.
+  // Tell the replicas of the move now. A replica that saw the slots go without knowing of a move would take their keys
+  // for the last copy, and set them aside.
   gossip_->ping_replicas();
   return std::string(is_confirmed ? kConfirmedSwitch : "OK");
 }
@@ -104,8 +106,8 @@ Status SlotMoves::check_hand_over(const bus::Claim& claim) const {
   return check_voters(claim);
 }
 
-// The view that this call publishes marks the slots as in doubt. So the workers stop serving the slots before any voter
-// is asked.
+// Publishes a view that marks the slots' owner as uncertain, which makes the workers stop serving those slots. That
+// happens before any voter is asked.
 OrRefusal<void> SlotMoves::begin_hand_over(RequestId request, const bus::Claim& claim) {
   if (const Status ready = check_hand_over(claim); !ready)
     return refuse(Refusal::Kind::kUndecided, "ERR " + ready.error().text);
@@ -133,8 +135,8 @@ void SlotMoves::answer_hand_over(const bus::Claim& claim) {
   step_->emit(Reply{*std::exchange(hand_over_, std::nullopt), std::move(outcome)});
 }
 
-// Answers Idle if this source has no move to the sender and still owns one of the queried slots. All slots of a claim
-// change their owner together, so owning one slot proves that the claim was not decided.
+// Called when a target asks what became of its claim. Answers Idle ("the move is off") if this node has no move to that
+// target and still owns one of the slots. One slot is proof enough, since a claim moves all its slots together.
 void SlotMoves::on_arrival_query(const Node& sender, const bus::Claim& query) {
   const bool has_no_move = leaving_.peer != sender.id && acceptor_->claim_about(self_->id) == nullptr;
   const bool is_idle = query.from == self_->id && has_no_move && is_slot_owner(*self_) &&

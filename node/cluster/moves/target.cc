@@ -53,7 +53,7 @@ SlotSet SlotMoves::without_own(SlotSet slots) const {
   return slots;
 }
 
-// Ends the incoming move. Allows the deletion of the keys in those slots of `copies` that this node does not own.
+// Ends the incoming move. The keys in the slots `copies` may then be deleted, except in slots that this node owns.
 void SlotMoves::end_arrival(const SlotSet& copies) {
   leftovers_->note_ended_move(without_own(copies));
   target_ = NoArrival{};
@@ -79,8 +79,8 @@ Answer SlotMoves::handle(const request::ExpectSlots& r) {
   return publish_change();
 }
 
-// Returns a claim for the arriving slots. Refuses unless every other node of this shard has confirmed the keys, since
-// any of those nodes may be elected next.
+// Returns a claim for the arriving slots. Refuses unless every other node of this shard has confirmed that it has the
+// copied keys, since any of those nodes may be elected next.
 Answer SlotMoves::handle(const request::OfferClaim& r) {
   using enum Refusal::Kind;
   if (!is_arriving()) return refuse(kSlotNotMoving, "ERR These slots are not arriving");
@@ -109,8 +109,8 @@ Answer SlotMoves::handle(const request::EndArrival& r) {
   return "OK";
 }
 
-// Takes the arriving slots if a peer lists some of them as ours, in a newer epoch. That proves that the claim was
-// decided.
+// Takes the arriving slots if a peer lists this node as the owner of some of them, in a newer epoch than this node has.
+// The peer can only say so if the voters have accepted the claim.
 void SlotMoves::on_own_slots(const bus::UpdateBody& body) {
   if (!has_offered_claim() || !self_->is_primary() || body.config_epoch <= self_->config_epoch) return;
   const SlotSet slots = arrival().slots;
@@ -122,8 +122,8 @@ void SlotMoves::on_own_slots(const bus::UpdateBody& body) {
   gossip_->broadcast_pong();
 }
 
-// Returns the query that asks for the outcome of the last offer. Its epoch field holds a random number, so that an
-// answer about an earlier offer does not match.
+// Builds the message that asks what became of the claim that this node last offered. The epoch field holds a random
+// number, which the answer repeats. That tells it apart from a late answer about an earlier claim.
 bus::Claim SlotMoves::query() const {
   return {.from = arrival().from,
           .to = self_->id,
@@ -153,8 +153,9 @@ void SlotMoves::on_source_idle(const Node& sender, const bus::Claim& answered) {
 const Node* SlotMoves::later_owner(Slot slot) const {
   const Node* owner = slots_->owner(slot);
   if (owner == nullptr || owner->id == arrival().from) return nullptr;
-  // After an offer, count only an owner that claims the slot in a later epoch than the source's. Once the source has
-  // given the slot up, our table may show an earlier owner again, which proves nothing.
+  // If this node has offered a claim, the owner counts only if it announces the slot in a later epoch than the
+  // source's. After the source gives the slot up, the table may show one of the slot's earlier owners again. That does
+  // not mean that the claim has failed.
   const bool is_later = owner->config_epoch > arrival().from_epoch && !slots_->is_unclaimed(slot);
   return is_later || !has_offered_claim() ? owner : nullptr;
 }
@@ -162,7 +163,7 @@ const Node* SlotMoves::later_owner(Slot slot) const {
 void SlotMoves::review_arrival() {
   const Node* source = nodes_->find(arrival().from);
   if (source == nullptr) {
-    // The source was forgotten. Keep the copied keys, since they may be the only copy.
+    // The source was removed from the cluster. Keep the copied keys, since they may be the only copy.
     leftovers_->withdraw_proof(arrival().slots);
     return end_arrival({});
   }
@@ -171,17 +172,17 @@ void SlotMoves::review_arrival() {
   bool is_elsewhere = later_owner(first) != nullptr;
   const Node* successor = nullptr;
   if (is_elsewhere) {
-    // Check every slot, not just the first. A replica may have replaced this node without our knowledge, received all
-    // the slots, and passed only some of them on.
+    // The first slot has a new owner, but check the others too. One of our replicas may have been elected without our
+    // knowledge, received all the slots, and passed only some of them on to another shard.
     arrival().slots.for_each([&](Slot slot) {
       const Node* owner = later_owner(slot);
       if (owner == nullptr && has_offered_claim()) is_elsewhere = false;
       if (owner != nullptr && owner != self_ && owner->shard_id == self_->shard_id) successor = owner;
     });
   }
-  // If a node of our shard has replaced us and owns arriving slots, keep their keys and follow that successor. Our
-  // replicas would repeat a deletion, and one of them may have to replace the successor. If this node still has slots,
-  // it follows only once it knows their new owner.
+  // If another node of this shard owns some of the arriving slots, it has replaced this node. Follow that successor,
+  // and do not delete the copied keys: our replicas would delete them too, and one of those replicas may have to
+  // replace the successor. If this node still owns slots, it waits until it learns their new owner.
   if (successor != nullptr && !self_->owns_slots()) {
     roles_->follow(*successor, "it took our place, with the slots that were arriving");
     return end_arrival(arrival().slots);

@@ -1,5 +1,5 @@
-// Moves slots as release 0.1.0 did. This is used only if a voter or a node of the two shards is too old to know claims.
-// The target takes the slots without asking the voters, so a failover at that moment can lose writes.
+// Moves slots as release 0.1.0 did. This is used only if a voter, or a node of either shard, is too old to support
+// claims. The target takes the slots without asking the voters, so a failover at that moment can lose writes.
 #include <fmt/core.h>
 
 #include "node/cluster/files/state_files.h"
@@ -25,8 +25,8 @@ Answer SlotMoves::handle(const request::ReceiveSlots& r) {
   }
   if (const auto source = prepare_import(r.slots, r.from); !source) return std::unexpected(source.error());
   receiving_ = {r.slots, r.from};
-  // Mark the arriving keys as safe to delete after a crash. The move cannot complete without this node, so until then
-  // the source still has the keys.
+  // Record that the arriving keys may be deleted if this node crashes during the move. That is safe: the source keeps
+  // its keys until this node has taken the slots.
   leftovers_->note_ended_move(r.slots);
   files_->save_now();
   tell_replicas();
@@ -73,8 +73,8 @@ Answer SlotMoves::handle(const request::GiveSlots& r) {
   return publish_change();
 }
 
-// Keeps the slots on the source after the target has failed. The target may have taken the slots first, so the source
-// takes a greater epoch, which wins if the target returns.
+// Called on the source when the target has failed during a move. The source keeps the slots. The target may have taken
+// them just before it failed, so the source takes a greater epoch, which wins if the target returns.
 Answer SlotMoves::handle(const request::KeepSlots& r) {
   if (self_->is_replica()) return refuse(Refusal::Kind::kWrongRole, "ERR This node is a replica");
   if (const auto slot = slots_->first_not_of(self_, r.slots))
@@ -85,8 +85,8 @@ Answer SlotMoves::handle(const request::KeepSlots& r) {
   return publish_change();
 }
 
-// Without this delay, a replica could take over before it knows of the move. It would then leave the received slots
-// without an owner, or take back the slots that were given away.
+// A move's reply waits until the replicas know of the move. A replica that took over without that knowledge would leave
+// newly received slots without an owner, or take back slots that were given away.
 void SlotMoves::answer_when_known(RequestId request, std::string text) {
   for (const Node* replica : self_->replicas) misses_our_slots_[*replica] = true;
   gossip_->ping_replicas();

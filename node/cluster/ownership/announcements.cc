@@ -14,12 +14,13 @@
 namespace guccho::cluster {
 namespace {
 
-// An unclaimed slot keeps its owner at least this long. In that time, any node that claims it is heard several times.
+// When an owner stops announcing a slot, the table keeps that owner for at least this long. That is enough time to hear
+// several heartbeats from the slot's new owner, if there is one.
 constexpr Millis kUnassignedAfter{5000};
 
-// True if the sender, now a primary, sent this heartbeat while it was still a replica. Applying the heartbeat would
-// take the winner's slots away again. Such a heartbeat has an older epoch than the win, or the win's epoch and the flag
-// `stands`.
+// True if this is a late heartbeat, which the sender sent as a replica before it won its election. Applying it would
+// take the winner's slots away again. Its epoch is older than the winning epoch, or is equal to it while the heartbeat
+// says that the sender is still a candidate (`stands`).
 bool is_from_before_its_election(const Node& sender, const bus::Header& h) {
   return h.primary && sender.is_primary() &&
          h.current_epoch.value < sender.config_epoch.value + (h.own && h.own->stands ? 1 : 0);
@@ -27,8 +28,8 @@ bool is_from_before_its_election(const Node& sender, const bus::Header& h) {
 
 }  // namespace
 
-// True if the sender owns slots but calls itself a replica of the primary that it replaced. This happens when the
-// sender's volume was restored from a snapshot taken before its election.
+// True if the sender has won an election and owns slots, but now calls itself a replica of the primary that it
+// replaced. This happens when its volume was restored from a snapshot taken before the election.
 bool SlotOwnership::has_forgotten_its_election(const Node& sender, const bus::Header& h) const {
   if (!h.primary || h.config_epoch > sender.config_epoch) return false;
   const Node* named = nodes_->find(*h.primary);
@@ -36,31 +37,33 @@ bool SlotOwnership::has_forgotten_its_election(const Node& sender, const bus::He
 }
 
 bool SlotOwnership::screen_heartbeat(const Node& sender, const bus::Header& h) {
-  // If the sender seems to run on old files, tell it its own epoch and slots. If the heartbeat was merely late, that
-  // UPDATE does no harm.
+  // If the heartbeat shows an outdated role or epoch, the sender may have restarted from old files. Send it an UPDATE
+  // with its real epoch and slots. If the heartbeat was merely late, the UPDATE does no harm.
   if (sender.owns_slots() && sender_version(h).knows_histories()) {
     const bool is_rolled_back = has_forgotten_its_election(sender, h);
     if (is_rolled_back || (!h.primary && h.config_epoch < sender.config_epoch)) send_update(sender, sender);
     if (is_rolled_back) return false;
   }
   if (is_from_before_its_election(sender, h)) return false;
-  // A replaced primary may reach us before its successor does. Its header then has the successor's epoch and slots, so
-  // apply the header as an UPDATE. Otherwise the slots would have no owner until we hear the successor.
+  // We may hear from a replaced primary, now a replica, before we hear from its successor. A replica's header carries
+  // the epoch and slots of its primary, so apply it as an UPDATE about the successor. Otherwise the slots would have no
+  // owner until the successor's own message arrives.
   if (h.primary && sender.owns_slots() && h.slots != nullptr && h.config_epoch > sender.config_epoch)
     on_update({h.config_epoch, *h.primary, h.slots});
   return true;
 }
 
-// Applies the header of a primary's message like an UPDATE, so that its epoch and its slots change together. With the
-// new epoch alone, the primary would seem to have a newer right to slots that it has given away.
+// Called for messages other than heartbeats. Applies a primary's header like an UPDATE, to learn its epoch and its
+// slots together. If only the epoch were updated, the primary would seem to own, in that new epoch, slots that it has
+// given away.
 void SlotOwnership::on_other_message(const Node& sender, const bus::Header& h) {
   const bool is_primary = sender.is_primary() || ((h.flags & bus::kFlagPrimary) != 0 && h.slots != nullptr);
   if (is_primary && !h.primary && sender_version(h).knows_claims()) on_update({h.config_epoch, sender.id, h.slots});
 }
 
-// True if a primary that announces the slot in `epoch` gets it. An owned slot requires a greater epoch than its
-// owner's. For an unclaimed slot, it is enough to exceed the last epoch in which the owner listed the slot. Once the
-// slot has been unclaimed for a node timeout, any epoch is enough.
+// True if the slot passes to a primary that announces it in `epoch`. Normally `epoch` must be greater than the owner's.
+// If the owner has stopped announcing the slot, `epoch` need only exceed the last epoch in which the owner did announce
+// it. One node timeout after the owner stopped, any epoch is enough.
 bool SlotOwnership::may_take(Slot slot, ConfigEpoch epoch) const {
   if (owner(slot) == nullptr || owner(slot)->config_epoch < epoch) return true;
   const auto note = unclaimed_.find(slot.value);
@@ -78,17 +81,19 @@ SlotOwnership::Taken SlotOwnership::take(const Node& claimant, ConfigEpoch epoch
     if (before == self_ && cause != SlotMoves::Cause::kWholeMove) taken.from_self_without_move.insert(s);
     if (before == &self_->shard_primary()) {
       taken.from_shard.insert(s);
-      // Save an unexpected loss at once. After a move the write can wait: the new owner has saved the change, and its
-      // newer epoch overrides our files.
+      // If no move explains the loss of this slot, save it at once. After a move, saving can wait: the new owner has
+      // saved the change, and its newer epoch would override our files after a restart.
       if (cause == SlotMoves::Cause::kUnexpected) files_->save_now();
     } else if (before != nullptr) {
       taken.from_other_shards = true;
     }
-    // Give a claimant without slots the epoch of this announcement. The epoch that we know may be its former primary's,
-    // which it reported as a replica, and which would make a late announcement look newer than it is.
+    // If this is the claimant's first slot, record the epoch of this announcement as its epoch. The recorded epoch may
+    // be too high, because a replica reports its primary's epoch. A late announcement would then seem newer than it
+    // really is.
     if (!claimant.owns_slots()) nodes_->set_config_epoch(claimant, epoch);
     set_owner(s, &claimant);
-    if (epoch < compared_in_[claimant]) unclaimed_.emplace(s.value, Unclaimed{now(), epoch});  // The message is late.
+    // If a newer slot list of the claimant is already known, this message is late, and the slot may have moved on.
+    if (epoch < compared_in_[claimant]) unclaimed_.emplace(s.value, Unclaimed{now(), epoch});
     files_->note_news();
   });
   return taken;
@@ -108,8 +113,9 @@ void SlotOwnership::on_shard_lost_slots(const Node& claimant, ConfigEpoch epoch,
     return roles_->follow(*next, "it took over our slots with a newer epoch");
   }
   if (taken.from_self_without_move.empty()) return;
-  // If the claimant is of our shard, it has replaced this node and has probably given our remaining slots away. Keep
-  // the keys, since this node may have to replace the claimant before the next sync.
+  // A claimant from our own shard has replaced this node. If this node still seems to own slots, the claimant has
+  // probably given those away. Keep the keys of the lost slots: if the claimant fails before the next sync, this node
+  // may have to take over again.
   if (claimant.shard_id == self_->shard_id) return leftovers_->keep_as_spare(taken.from_self_without_move);
   leftovers_->drop_keys(taken.from_self_without_move);
 }
@@ -123,9 +129,9 @@ void SlotOwnership::rebind(const Node& claimant, ConfigEpoch epoch, const SlotSe
   on_shard_lost_slots(claimant, epoch, taken, taken.from_shard.size() == claimed.size());
 }
 
-// Marks the slots that `node` owns but no longer lists as unclaimed. The node gave them to an owner that we do not know
-// yet. Clients still go to the old owner, as in Redis. Our UPDATEs omit these slots, or they could take the slots from
-// the new owner.
+// Marks as unclaimed each slot that `node` owns in our table but no longer announces. The node has given such a slot to
+// an owner that we do not know yet. Clients are still sent to the old owner, as in Redis. Our UPDATEs omit the slot,
+// since they could otherwise make peers take it away from its new owner.
 void SlotOwnership::note_unclaimed(const Node& node, ConfigEpoch epoch, const std::shared_ptr<const SlotSet>& claimed) {
   if (epoch != node.config_epoch) return;  // The message is late.
   const Unclaimed note{.since = now(), .claimed_in = std::exchange(compared_in_[node], epoch)};
@@ -174,7 +180,8 @@ void SlotOwnership::on_heartbeat(const Node& sender, const bus::Header& h) {
     if (sender.slot_count == h.slots->size() && owns_all(sender, *h.slots)) cache_[sender].slots = h.slots;
     correct_old_claims(sender, h);
   } else if (primary != &sender && primary->config_epoch > h.config_epoch) {
-    links_->send_claim(sender, bus::ClaimBody::Step::kNews);  // The replica has missed its primary's first slots.
+    // The replica thinks that its primary has no slots, and has an outdated epoch. Send it the current owners.
+    links_->send_claim(sender, bus::ClaimBody::Step::kNews);
   }
   if (sender.is_primary() && (!is_as_known || !unclaimed_.empty())) {
     note_unclaimed(sender, h.config_epoch, h.slots);
@@ -189,8 +196,9 @@ void SlotOwnership::on_update(const bus::UpdateBody& body) {
   if (node == nullptr || node->config_epoch >= body.config_epoch) return;
   if (node == self_) {
     if (self_->is_replica()) return recovery_->resume_forgotten_role(body);
-    // A peer knows a newer epoch of this primary. During an incoming move, that means that the claim was decided: the
-    // source may report this before the voters do. Otherwise our files are outdated.
+    // A peer knows a newer epoch for this primary than the primary itself does. If slots are moving here, the voters
+    // have accepted the move, and the source may report that before they do. Otherwise this node started from old
+    // files.
     return moves_->is_arriving() ? moves_->on_own_slots(body) : recovery_->resume_forgotten_slots(body);
   }
   if (node->is_replica()) nodes_->make_primary(*node);
@@ -206,8 +214,8 @@ void SlotOwnership::learn_owners(const bus::Ledger& ledger) {
   acceptor_->learn_in_sync_sets(ledger);
 }
 
-// Removes the owner of each slot that has been unclaimed for too long, since that node would redirect clients, perhaps
-// in a circle. Does nothing while any primary is silent, because the silent primary may be the new owner.
+// Unassigns each slot that its owner has not announced for too long. That owner would only redirect clients, perhaps in
+// a circle. Does nothing while any primary is silent, because the silent primary may be the new owner.
 void SlotOwnership::release_unclaimed() {
   const Micros limit = std::max(kUnassignedAfter, 2 * config_.node_timeout);
   if (!has_unclaimed_for(limit) || has_silent_primary()) return;

@@ -24,8 +24,8 @@ void SlotOwnership::observe_epochs(const Node& sender, const bus::Header& h) {
     files_->save_later();  // No hurry: this node saves the epoch anyway before it votes or asks for votes.
     step_->changed(Urgency::kTick);
   }
-  // Adopt the sender's epoch, unless the sender says that it is a replica while our table still gives it slots. The
-  // epoch is then its successor's, and would make the sender's outdated slots look current.
+  // Record the sender's epoch, with one exception: the sender now says that it is a replica, but still has slots in our
+  // table. A replica reports its primary's epoch, which would make those outdated slots look current.
   if (h.config_epoch > sender.config_epoch && !(h.primary && sender.owns_slots())) {
     nodes_->set_config_epoch(sender, h.config_epoch);
     files_->note_news();
@@ -90,8 +90,8 @@ bus::Claim SlotOwnership::claim_for_epoch(ConfigEpoch epoch) const {
           .kept = of(*self_)->ranges()};
 }
 
-// True if this primary must ask the voters before it takes a new epoch. One of its replicas may have been elected
-// without its knowledge, and a new epoch would depose that replica and lose its writes.
+// True if this primary must ask the voters before it takes a new epoch. The danger is that one of its replicas has been
+// elected without its knowledge. A new epoch would then depose that replica and lose the writes that it took.
 bool SlotOwnership::needs_votes_for_epoch() const {
   const bool may_be_replaced = availability_->started_as_primary() || !nodes_->shard_peers(*self_).empty() ||
                                nodes_->successor_of(*self_) != nullptr;
@@ -104,8 +104,8 @@ void SlotOwnership::end_collision(ConfigEpoch epoch) {
   step_->log(LogLevel::kVerbose, fmt::format("configEpoch collision with another node: ours is {} now", epoch.value));
 }
 
-// Gets this primary a new epoch if the sender has an equal epoch and a greater ID. With equal epochs, both primaries
-// could claim a slot and neither would win.
+// If this primary and the sender have the same epoch, the one with the smaller ID gets a new epoch. Otherwise both
+// could announce the same slot, and neither would win.
 void SlotOwnership::resolve_collision(const Node& sender, ConfigEpoch epoch) {
   if (!sender.is_primary() || !self_->is_primary() || epoch != self_->config_epoch) return;
   if (sender.id <= self_->id || !files_->can_save() || moves_->has_open_claim()) return;

@@ -9,7 +9,7 @@
 
 namespace guccho::cluster {
 
-// Leaves out the old primary's unclaimed slots, because the old primary has given those away.
+// Skips the slots that the old primary had stopped announcing, because it has given those away.
 void SlotOwnership::inherit_from(const Node& old_primary) {
   if (const auto slots = claimed_by(old_primary)) slots->for_each([&](Slot s) { set_owner(s, self_); });
 }
@@ -21,8 +21,8 @@ void SlotOwnership::receive(const SlotSet& slots, ConfigEpoch epoch) {
   take_epoch(epoch);
 }
 
-// Also gives up our slots that `told` does not list. This node gave them away after its files were written, and
-// claiming them in the newer epoch would take them from their new owner.
+// Besides taking the slots in `told`, gives up all others. This node gave those away after its files were written. If
+// it announced them in the newer epoch, it would take them back from their new owner.
 void SlotOwnership::resume(const bus::UpdateBody& told) {
   receive(*told.slots, told.config_epoch);
   SlotSet::where([&](Slot s) { return owner(s) == self_ && !told.slots->contains(s); }).for_each([&](Slot s) {

@@ -2,8 +2,8 @@
 //
 // States:    a slot is unassigned, owned, or *unclaimed*: its owner's heartbeats no longer list it. Each primary has a
 //            config epoch. If two primaries list one slot, the primary with the greater epoch owns it.
-// Messages:  each header lists the slots of the sender's shard. UPDATE and ledgers name other owners. AskEpoch and
-//            Granted give a primary a new epoch when two primaries have equal epochs.
+// Messages:  each header lists the slots of the sender's shard. UPDATE and the voters' messages name other owners.
+//            AskEpoch and Granted give a primary a new epoch when two primaries have equal epochs.
 // Saved:     nodes.conf has the owners and their epochs. This node saves its own slots and epoch before it announces
 //            them.
 // Waits:     an unclaimed slot becomes unassigned after 5 s or two node timeouts, whichever is longer. That happens
@@ -38,14 +38,14 @@ class SlotOwnership : Context {
   bool owns_all(const Node& node, const SlotSet& slots) const { return !first_not_of(&node, slots); }
   // Returns the node's slots, or null if it has none.
   std::shared_ptr<const SlotSet> of(const Node& node) const;
-  // Returns the node's slots except the unclaimed ones, which must not be announced as that node's. Null if it owns
-  // none.
+  // Returns the slots that the node owns and still announces. Only these may be reported to peers as its slots. Returns
+  // null if the node owns no slots at all.
   std::shared_ptr<const SlotSet> claimed_by(const Node& node) const;
   // Returns the node's slots as nodes.conf lists them.
   std::string_view text_of(const Node& node) const;
   bool is_unclaimed(Slot slot) const { return unclaimed_.contains(slot.value); }
   bool has_unclaimed_for(Micros time) const;
-  // True if at least one of the slots has an owner that claims it in `epoch` or a later epoch.
+  // True if the owner of at least one of the slots still announces it, and has a config epoch of `epoch` or greater.
   bool has_newer_owner(const SlotSet& slots, ConfigEpoch epoch) const;
   bool has_silent_primary() const;
   // Returns when any slot last changed its owner, or when this node started if that is later.
@@ -60,21 +60,23 @@ class SlotOwnership : Context {
   void on_heartbeat(const Node& sender, const bus::Header& h);
   void on_other_message(const Node& sender, const bus::Header& h);
   void on_update(const bus::UpdateBody& body);
-  // Applies each owner in the ledger like an UPDATE, and passes the ledger's in-sync sets to the acceptor.
+  // Applies a peer's report of what it knows (a ledger). Each slot owner in it is applied like an UPDATE, and its
+  // in-sync sets go to the acceptor.
   void learn_owners(const bus::Ledger& ledger);
   void release_unclaimed();
 
   // --- owners that this node changes itself (own_changes.cc) ---
   // Takes the old primary's slots. Called when this replica was elected, or was ordered to take over.
   void inherit_from(const Node& old_primary);
-  // Takes the slots and the epoch of a decided move to this node. Skips slots that an owner claims in `epoch` or later.
+  // Called when the voters have accepted a move to this node. Takes the move's epoch and slots, except any slot that
+  // its owner announces in `epoch` or later.
   void receive(const SlotSet& slots, ConfigEpoch epoch);
   // Adopts the slots and the epoch that a peer lists for this node. Called when this node's files have an older epoch.
   void resume(const bus::UpdateBody& told);
   // Takes all slots. Called when a lone node with keys is about to meet another node.
   void take_all();
-  // Gives the slots to `node` without asking the voters: for ADDSLOTS, SETSLOT NODE, or a move that involves an older
-  // node.
+  // Gives the slots to `node` without asking the voters. Used for ADDSLOTS, SETSLOT NODE, and moves in which some node
+  // is too old to support a vote.
   void assign_without_vote(const SlotSet& slots, const Node& node);
   // Leaves all slots of `node` without an owner, for example because it has become a replica or is forgotten.
   void unassign_all(const Node& node);
@@ -90,10 +92,10 @@ class SlotOwnership : Context {
   void take_won_epoch(ConfigEpoch epoch) { nodes_->set_config_epoch(*self_, std::max(self_->config_epoch, epoch)); }
   // Takes the greatest epoch without a vote. Returns false if this node had it already.
   bool bump_epoch();
-  // Makes this node's epoch the greatest without a vote, for a move that involves an older node. `lead` is the number
-  // of epochs to skip, because a peer may have taken them without our knowledge.
+  // Gives this node the greatest epoch without a vote. Used for moves in which some node is too old to support a vote.
+  // Skips `lead` further epochs, in case a peer has taken them without this node's knowledge.
   void outbid_all(uint64_t lead);
-  // Returns a claim that asks the voters to give this primary `epoch`, with its slots unchanged.
+  // Builds a request that the voters give this primary `epoch`. It has the form of a slot claim that moves no slots.
   bus::Claim claim_for_epoch(ConfigEpoch epoch) const;
   void resolve_collision(const Node& sender, ConfigEpoch epoch);
   void on_epoch_request(const Node& sender, const bus::Claim& claim);
@@ -116,7 +118,7 @@ class SlotOwnership : Context {
     SlotSet from_shard;
     SlotSet from_self_without_move;
     bool from_other_shards = false;
-    std::vector<NodeId> emptied;  // These other nodes have lost their last slot.
+    std::vector<NodeId> emptied;  // the peers that have lost their last slot
   };
 
   void set_owner(Slot slot, const Node* node);
@@ -142,7 +144,7 @@ class SlotOwnership : Context {
   uint16_t assigned_ = 0;
   Instant changed_at_{};
   std::map<uint16_t, Unclaimed> unclaimed_;
-  PerNode<ConfigEpoch> compared_in_;  // the newest epoch in which we compared the node's slot list with the table
+  PerNode<ConfigEpoch> compared_in_;  // the epoch of the newest slot list that we have processed from each node
   mutable PerNode<Cache> cache_;
   std::optional<Round> epoch_round_;
 };

@@ -50,8 +50,8 @@ std::shared_ptr<const SlotSet> SlotOwnership::claimed_by(const Node& node) const
   return claimed;
 }
 
-// Omits the slots that the node gave up in an earlier epoch. nodes.conf has one epoch for all slots of a node, so after
-// a restart the node's newer epoch would win such a slot back from its real owner.
+// Omits the slots that the node stopped announcing before it got its current epoch. nodes.conf stores one epoch for all
+// slots of a node. After a restart, that newer epoch would wrongly win such a slot back from its real owner.
 std::string_view SlotOwnership::text_of(const Node& node) const {
   SlotSet given_up;
   for (const auto& [slot, note] : unclaimed_) {
@@ -70,8 +70,8 @@ bool SlotOwnership::has_unclaimed_for(Micros time) const {
   return std::ranges::any_of(unclaimed_, [&](const auto& entry) { return now() - entry.second.since > time; });
 }
 
-// True if the slot's owner claims it in `epoch` or later. An unclaimed slot does not count: the source of a move may
-// have a greater epoch by now, but it has given the slot away.
+// True if the slot's owner still announces it, and has a config epoch of `epoch` or greater. The epoch alone is not
+// enough: a node may have given the slot away and got a greater epoch afterwards.
 bool SlotOwnership::has_newer_owner(Slot slot, ConfigEpoch epoch) const {
   return owner(slot) != nullptr && owner(slot)->config_epoch >= epoch && !is_unclaimed(slot);
 }

@@ -1,6 +1,6 @@
-// A re-election is safe even if the failed candidate had won. After a voter has re-elected the primary, it confirms no
-// in-sync set and no claim of that candidate. A voter that has already confirmed such a set or claim knows that the
-// candidate won, and refuses the re-election.
+// In a re-election, a primary is elected again after a candidate for its role has failed. That is safe even if the
+// candidate had won. A voter that has re-elected the primary rejects the candidate's in-sync sets and slot moves. A
+// voter that has already accepted one of those knows that the candidate won, and refuses the re-election.
 #include "node/cluster/reelection/reelection.h"
 
 #include <fmt/core.h>
@@ -30,8 +30,8 @@ bool Reelection::is_for_failed_rival(const bus::OpenVote& vote, const Node& prim
   return candidate != nullptr && candidate->failed() && acceptor_->is_against(vote, primary);
 }
 
-// True if a reachable candidate may have won against `primary`. No re-election is needed then, because the candidate
-// will report the outcome itself.
+// True if a reachable replica may have won an election to replace `primary`. No re-election is needed then, because
+// that replica will report the outcome itself.
 bool Reelection::has_live_rival(const Node& primary) const {
   if (election_->awaits_votes() && self_->shard_id == primary.shard_id) return true;
   return std::ranges::any_of(acceptor_->votes(), [&](const bus::OpenVote& vote) {
@@ -49,9 +49,9 @@ bool Reelection::is_needed() const {
   return has_failed_rival && !has_live_rival(*self_) && !voters_->no_automatic_failover();
 }
 
-// True if the votes prove that the claim of this primary's slot move was never decided. A win needs that proof, because
-// the new epoch cancels the move. The proof is that half of the voters have voted without holding the claim. This node
-// counts among them if it does not hold the claim, since its successor would not hold the claim either.
+// True if the votes show that no majority has accepted the claim of this primary's running slot move. The re-election
+// cancels the move, so it may succeed only in that case. It is enough that half of the voters had not stored the claim
+// when they voted. This node counts too if it has not stored the claim, since a successor would then lack it as well.
 bool Reelection::rules_out_claim(const Collecting& attempt) const {
   std::vector<NodeId> others(attempt.votes.accepted().begin(), attempt.votes.accepted().end());
   std::erase_if(others, [&](const NodeId& id) { return attempt.claim_holders.contains(id); });
@@ -110,8 +110,8 @@ void Reelection::review() {
 void Reelection::learn_of_failed_candidates(const bus::Ledger& ledger) {
   for (const bus::OpenVote& vote : ledger.votes) {
     if (!is_slot_owner(*self_) || !is_for_failed_rival(vote, *self_)) continue;
-    // During a move, keep the vote in memory only. Storing it in the acceptor would stop this node from accepting the
-    // move's claim, which the other voters may still decide.
+    // A peer reports a vote for a failed candidate. During a slot move, keep that vote in memory only. Storing it in
+    // the acceptor would stop this node from accepting the move's claim, which the other voters may still accept.
     moves_->has_open_claim() ? void(rival_during_move_ = vote) : acceptor_->remember_vote(vote);
   }
 }

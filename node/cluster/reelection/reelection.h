@@ -4,7 +4,8 @@
 // can move no slot, and does not count as a voter. So the primary asks to be elected again, in a later epoch.
 //
 // States:    a primary goes Idle -> Collecting -> Idle.
-// Messages:  AskReelection, and the answers Reelected and EpochTaken. A voter's News tells the primary of an open vote.
+// Messages:  AskReelection, and the answers Reelected and EpochTaken. With News, a voter tells the primary that it has
+//            voted for a candidate that has since failed.
 // Saved:     the acceptor saves the vote like any other vote, and the winner saves its new epoch.
 // Waits:     Collecting ends when a majority has voted, the epoch is already taken, or the candidate answers again.
 //            During a slot move it also ends at the election's deadline, so that the voters can decide the move.
@@ -42,7 +43,7 @@ class Reelection : Context {
   struct Collecting {
     Round votes;
     Instant since{};
-    std::set<NodeId> claim_holders;  // These voters held a claim about this primary when they voted.
+    std::set<NodeId> claim_holders;  // voters that had stored a move to or from this primary when they voted
   };
 
   bool is_for_failed_rival(const bus::OpenVote& vote, const Node& primary) const;

@@ -58,7 +58,7 @@ void Roles::follow(const Node& primary, const std::string& reason) {
   files_->save_state_file();
   files_->save_now();
   step_->emit(SetReplicaOf{primary.id, reason});
-  // Announce the change now. If our new primary restarts without its data, it must know that this replica has a copy.
+  // Announce the new role now. If the new primary restarts without its data, it must know that this replica has a copy.
   gossip_->broadcast_pong();
 }
 
@@ -67,8 +67,9 @@ void Roles::follow_primary_of_primary() {
   if (next != nullptr) follow(*next, "our primary became a replica itself");
 }
 
-// Records that the peer has become a replica. The peer's own replicas then have no known primary until they announce
-// one. If this node is one of them, it keeps the peer as its primary, because follow_primary_of_primary() needs that.
+// Records that the peer has become a replica. Its former replicas are marked as having no known primary until they
+// announce one. This node is the exception: it keeps the peer as its primary, so that follow_primary_of_primary() can
+// find the node that the peer now follows.
 void Roles::demote_peer(const Node& peer) {
   slots_->unassign_all(peer);
   nodes_->make_replica(peer);

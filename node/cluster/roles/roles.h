@@ -36,7 +36,8 @@ class Roles : Context {
  private:
   struct Orphan {
     Instant since{};
-    uint32_t replicas_gained = 0;  // the primary's count at `since`: each new replica restarts the wait
+    // The primary's `replicas_gained` counter at the time `since`. If the counter grows, the wait starts again.
+    uint32_t replicas_gained = 0;
   };
 
   void end_failovers();

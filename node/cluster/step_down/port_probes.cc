@@ -19,8 +19,8 @@ void StepDown::on_event(const PortFailed& e) {
     replica == self_ ? on_port_fails(note) : links_->send_note(*replica, note);
 }
 
-// Asks the judges to probe our primary's client port, but only if the primary has recently said on the bus that it
-// serves.
+// Called when some node could not connect to our primary's client port. Asks the judges (usually the voters) to try
+// that port too. Does so only if the primary has recently said on the bus that it is serving.
 void StepDown::on_port_fails(const HealthNote& note) {
   const Node* primary = self_->primary;
   if (primary == nullptr || primary->id != note.about || !is_slot_owner(*primary) || !links_->is_reachable(*primary))
