@@ -25,7 +25,8 @@ constexpr Millis kMinShownWait{2000};
 
 DownReason Availability::judge() {
   const Census& census = voters_->census();
-  // Record when we were last in a minority. A new cluster without voters is exempt: no primary can have been replaced.
+  // Record when this node was last cut off from the voters, since it may have been replaced then. That cannot happen in
+  // a new cluster that has no voters yet.
   if (!census.meets_every_majority && census.has_voters) minority_at_ = now();
   if (!copy_->is_loaded()) return DownReason::kLoading;
   if (incarnations_->is_duplicate()) return DownReason::kDuplicate;

@@ -4,9 +4,10 @@
 //            A primary is Confirming after its process was suspended, since it may have been replaced meanwhile.
 // Messages:  Each header says whether the sender serves. A Confirming primary pings the voters.
 // Saved:     Nothing.
-// Waits:     To hear of a successor, a primary waits 2 s after its start, and a node timeout (limited to 0.5 to 5 s)
-//            after a partition. Confirming lasts until every possible majority includes a voter that has answered
-//            since the suspension. After a long suspension or a new epoch, it also waits as after a partition.
+// Waits:     Before it serves, a primary waits to hear whether it was replaced: for 2 s after its start, and for a node
+//            timeout (limited to 0.5 to 5 s) after a partition.
+//            Confirming lasts until every possible majority includes a voter that has answered since the suspension.
+//            If the suspension was long or a voter has a newer epoch, it lasts at least the wait after a partition.
 #pragma once
 
 #include <algorithm>
@@ -35,7 +36,7 @@ class Availability : Context {
   // Returns the reason why this shard has not answered for a while, as INFO shows it.
   std::optional<std::string_view> shard_wait() const { return shown_wait_; }
   void start() { started_as_primary_ = is_slot_owner(*self_); }
-  // Cancels the wait after a partition: the voters have just elected this node, so it has no successor to hear of.
+  // A primary normally waits after a partition to hear whether it was replaced. A node that was just elected need not.
   void on_promotion() { minority_at_.reset(); }
   void on_following() { started_as_primary_ = false; }
   void update();
@@ -56,7 +57,7 @@ class Availability : Context {
     uint64_t number = 0;
     Instant since{};
     CurrentEpoch epoch_before;
-    bool was_long = false;  // The suspension was long enough for the peers to replace this node.
+    bool was_long = false;  // True if the suspension was long enough for the peers to replace this node.
   };
   struct Peer {
     PingCounter pings;

@@ -17,8 +17,9 @@ void Availability::on_pong(const Node& sender, const bus::Header& h) {
   peers_[sender].answered_epoch = h.current_epoch;
 }
 
-// Remembers the epoch at each tick that is on time, so that we know the epoch from before a suspension. Reading it
-// after the suspension is too late: a queued PONG may have raised it before we hear who won the election.
+// Records the current epoch at each tick that is on time. After a suspension, this node compares the voters' epochs
+// with that record, to detect an election. It cannot use its epoch from after the suspension: a queued PONG may
+// already have raised that epoch, without saying who won.
 void Availability::note_tick() {
   const bool is_in_time = now() - std::exchange(last_tick_, now()).value_or(now()) <= config_.node_timeout / 2;
   if (is_in_time && !is_confirming_presence()) epoch_at_last_tick_ = acceptor_->current_epoch();
@@ -58,7 +59,8 @@ void Availability::review_presence() {
     has_newer_epoch |= peers_[*n].answered_epoch > absence->epoch_before;
   }
   if (!voters_->meets_every_majority(answered, steady)) return;
-  // After a newer epoch or a long suspension, wait longer: an election may be running, or its result may be in transit.
+  // If a voter has a newer epoch or the suspension was long, an election may be running, or its result may still be on
+  // the way. So wait longer.
   const Instant until = absence->since + time_for_news();
   if ((has_newer_epoch || absence->was_long) && now() < until) return step_->wake_at(until);
   confirm_presence();

@@ -12,7 +12,8 @@
 namespace guccho::cluster {
 namespace {
 
-// Nodes of other shards get only this many timelines. They need only tell a candidate how far its primary got.
+// A heartbeat to another shard carries only this many timelines of the history. That is enough for a voter there to
+// tell a candidate how far the failed primary had got.
 constexpr size_t kTimelinesForOtherShards = 2;
 
 }  // namespace
@@ -29,14 +30,15 @@ bool LocalCopy::holds_nothing_of(const Node& primary) const {
   if (held_.source.is_null()) return true;
   if (held_.source == primary.id) return false;
   if (held_.source == self_->id) return non_empty_.empty();
-  // The data came from a third node. Treat it as the primary's data, unless that node is known to be in another shard.
+  // The data came from neither this node nor `primary`. Count it as a copy of the primary's data, unless its source is
+  // known to be in another shard.
   const Node* source = nodes_->find(held_.source);
   if (source == nullptr || source->primary == &primary) return false;
   return !source->shard_id.is_null() && !primary.shard_id.is_null() && source->shard_id != primary.shard_id;
 }
 
-// Offers nothing if this node is a former primary that has no keys and has not synced yet, or if its copy has another
-// root than the shard's.
+// Returns the copy that this node offers to its peers. It offers none in two cases: it is a former primary that has
+// no keys and has not synced yet, or its copy is unrelated to the shard's data (it began on a different timeline).
 HeldData LocalCopy::offered_copy() const {
   const bool is_empty = self_->is_replica() && held_.source == self_->id && non_empty_.empty();
   const Origin origin = self_->primary != nullptr ? origin_of(history_, *self_->primary) : Origin::kUnknown;
@@ -56,8 +58,8 @@ bool LocalCopy::is_ahead(const Node& replica, const NodeId& primary, const Node&
   return replica.generation_heard && replica.generation.held_source == primary && rank_copies(replica, other) > 0;
 }
 
-// A primary that has returned stays flagged as failed for two node timeouts. This replica should not replace it during
-// that time: the primary will either sync this replica or ask it to take over.
+// After a failed primary returns, it stays flagged as failed for two node timeouts. If it may have more data, this
+// replica should not use that time to replace it. The primary will either sync this replica or ask it to take over.
 bool LocalCopy::primary_is_back_with_more() const {
   const Node& primary = *self_->primary;
   const bool answers = links_->is_open(primary) && failures_->has_answered(primary) &&
@@ -68,7 +70,8 @@ bool LocalCopy::primary_is_back_with_more() const {
 
 bus::GenerationInfo LocalCopy::generation_info() const {
   const HeldData offered = offered_copy();
-  // A link that is up without held data counts as receiving, since the runtime may report the link before SyncedFrom.
+  // The runtime may report that the link is up before it reports the finished sync (SyncedFrom). Between the two
+  // reports this replica seems to hold no data, so it counts as still receiving.
   const bool is_receiving = !is_loaded_ || replication_.full_sync || (replication_.link_up && held_.source.is_null());
   bus::GenerationInfo info{.generation = generation_,
                            .base = base_,

@@ -50,8 +50,8 @@ void LocalCopy::start() {
   files_->must_save_state_file();
 }
 
-// Adopts the sender's shard ID if the sender is our primary. A primary that has lost its shard ID adopts the ID from a
-// replica, so that it still recognizes the data of the shard's earlier primaries.
+// A replica adopts the shard ID of its primary. A primary that has lost its shard ID takes it back from a replica, so
+// that it still recognizes data that came from the shard's earlier primaries.
 void LocalCopy::on_shard_id(const Node& sender) {
   const bool is_returned = sender.primary == self_ && std::exchange(has_made_up_shard_id_, false);
   if ((&sender != self_->primary && !is_returned) || self_->shard_id == sender.shard_id) return;
@@ -71,14 +71,15 @@ void LocalCopy::hold(const HeldData& data) {
   files_->save_state_file();
 }
 
-// Returns at least the wall clock's seconds, so that a node that has lost its state file never reuses a generation.
+// Returns a new data generation, which is never below the Unix time in seconds. So even a node that has lost its state
+// file, and with it the last generation, does not reuse a number.
 DataGeneration LocalCopy::next_generation() const {
   const auto seconds = static_cast<uint64_t>(std::max<int64_t>(step_->wall.time_since_epoch().count() / 1000, 1));
   return DataGeneration(std::max(generation_.value + 1, seconds));
 }
 
-// Begins the generation of this start. A clean restart keeps the mark of an accepted loss, since a replica may not have
-// synced yet.
+// Begins a new data generation when this primary starts. If the start lost no data, an earlier loss stays marked as
+// accepted: a replica that has not synced since that loss would otherwise refuse to sync.
 void LocalCopy::begin_generation(bool has_lost_data) {
   generation_ = next_generation();
   is_partial_ = false;
@@ -87,7 +88,7 @@ void LocalCopy::begin_generation(bool has_lost_data) {
   has_lost_data ? disown() : hold_own_data();
 }
 
-// Records that this primary's data does not contain the data of its earlier generations.
+// Records that this primary has lost data: what it holds now does not include what it held in earlier generations.
 void LocalCopy::disown() {
   base_ = generation_;
   hold({});
@@ -103,8 +104,8 @@ void LocalCopy::serve_after_loss(DataLoss::Kind kind, bool is_accepted) {
   files_->must_save_state_file();
 }
 
-// Keeps offering the old files as a partial copy after this node becomes a replica. They were too old to serve, but
-// they may become the shard's last copy if the new primary loses its data too.
+// Called when this primary becomes a replica because its files were too old to serve. It still offers their data to its
+// peers as a partial copy, which may be the shard's last copy if the new primary loses its data too.
 void LocalCopy::offer_old_files(const Node& new_primary) {
   if (non_empty_.empty() || leaves_emptied_shard(new_primary)) return;
   hold({.source = self_->id});
@@ -116,9 +117,9 @@ void LocalCopy::note_outdated(ConfigEpoch epoch) {
   files_->save_state_file();
 }
 
-// Marks the copy as outdated if this node has neither been linked to a primary nor served since its start. A move ends
-// only after each replica of its target has stored the keys. So if a restarted replica does not know of the move, its
-// volume was probably restored from a snapshot.
+// A slot move ends only after each replica of the receiving primary has stored the keys. So if a replica first hears of
+// the new slots after a restart, its volume was probably restored from a snapshot, and its copy is outdated. This
+// applies only if the node has neither been linked to a primary nor served since it started.
 void LocalCopy::note_gained_slots(ConfigEpoch epoch) {
   const bool has_run_with_shard = linked_until_ || availability_->served_until();
   if (!has_run_with_shard && !held_.source.is_null()) note_outdated(epoch);
@@ -128,8 +129,8 @@ void LocalCopy::end_outdated() {
   if (std::exchange(outdated_until_, std::nullopt)) files_->save_state_file();
 }
 
-// Clears the outdated mark once the copy has reached the missed epoch. A Redis primary logs no epochs, so reaching the
-// offset that the primary last reported also clears the mark.
+// Clears the outdated mark once this replica has caught up: its copy has reached either the epoch that it had missed,
+// or the primary's last reported offset. The second test is needed because a Redis primary logs no epochs.
 void LocalCopy::review_outdated() {
   const Node* primary = self_->primary;
   if (!is_outdated() || primary == nullptr || !is_loaded_) return;
@@ -150,18 +151,20 @@ void LocalCopy::on_promotion() {
   hold_own_data();
 }
 
-// Returns true if this shard's slots have moved away, and `primary` belongs to another shard.
+// True if following `primary` takes this node to another shard, and its current shard has no slots left.
 bool LocalCopy::leaves_emptied_shard(const Node& primary) const {
   const Node& former = self_->shard_primary();
   if (former.owns_slots() || primary.shard_id == self_->shard_id) return false;
-  // Trust the shard IDs only if ours equals our primary's. Under a Redis 7.0 primary, each replica has its own ID.
+  // Different shard IDs prove different shards only if this node has the same ID as its old primary. That is not so
+  // under a Redis 7.0 primary, where each replica has an ID of its own.
   if (former.shard_id == self_->shard_id && !has_made_up_shard_id_ && !primary.shard_id.is_null()) return true;
   const NodeId& ours = self_->primary_at_start;
   return !ours.is_null() && !primary.primary_at_start.is_null() && primary.primary_at_start != ours;
 }
 
-// Records that this node holds no data, if it joins another shard and has no keys or its old shard has lost all slots.
-// The node takes the new shard's ID, so its old copy could otherwise be mistaken for a copy of the new shard.
+// Called before this node follows `primary`. If that is in another shard, the node takes that shard's ID, and its old
+// copy could be mistaken for that shard's data. So the node records that it holds no data, provided that the old copy
+// is worthless: it has no keys, or the old shard has no slots left.
 void LocalCopy::forget_empty_copy(const Node& primary) {
   if (held_.source == primary.id || (!primary.shard_id.is_null() && primary.shard_id == self_->shard_id)) return;
   SlotSet kept = non_empty_;
@@ -173,7 +176,8 @@ void LocalCopy::forget_empty_copy(const Node& primary) {
 
 void LocalCopy::before_following(const Node& primary) {
   if (moves_->has_moved_shard_to(primary)) {
-    // During a full sync this replica has no history. Release the old primary's root, which the sync will give it.
+    // The old shard's keys have moved, so the next full sync may discard this copy. The copy is identified by its root
+    // (its first timeline). During a full sync the copy has no root yet, so use that of the old primary.
     released_root_ =
         replication_.full_sync && !history_.is_known() ? root_of(self_->shard_primary()).name : history_.root;
   }
@@ -196,7 +200,7 @@ void LocalCopy::on_detach() {
   hold_own_data();
 }
 
-// Does not reset `generation_`: the node may keep its ID, and must not reuse a generation.
+// Called for CLUSTER RESET. Keeps `generation_`, since the node may keep its ID and must then not reuse a generation.
 void LocalCopy::reset() {
   base_ = DataGeneration();
   is_loss_accepted_ = false;

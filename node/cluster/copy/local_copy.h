@@ -18,7 +18,8 @@
 
 namespace guccho::cluster {
 
-// Whether a copy has the shard's root, has another root, or cannot be judged because a root is unknown.
+// Whether a copy began on the same timeline as its shard's data (kShard) or on a different one (kForeign). kUnknown
+// means that one of the two timelines is not known.
 enum class Origin : uint8_t { kShard, kForeign, kUnknown };
 
 class LocalCopy : Context {
@@ -47,7 +48,7 @@ class LocalCopy : Context {
   // --- whose data this is (identity.cc) ---
   const HeldData& held() const { return held_; }
   bool has_generation() const { return generation_.value != 0; }
-  // True if this slot owner made up a shard ID because its state file was lost. Its replicas still know the real ID.
+  // True if this slot owner lost its state file, and so made up a new shard ID. Its replicas still know the real ID.
   bool has_made_up_shard_id() const { return has_made_up_shard_id_; }
   bool is_outdated() const { return outdated_until_.has_value(); }
   void restore(const PersistedData& stored);
@@ -92,11 +93,11 @@ class LocalCopy : Context {
   // --- the roots of the shards (roots.cc) ---
   const bus::ShardRoot& root_of(const Node& primary) const { return roots_[primary]; }
   void on_history(const Node& sender, const bus::HistoryInfo& info);
-  // Takes over the primary's root. Called when this replica becomes its shard's primary.
+  // Called when this replica is promoted. Copies the shard's root from the old primary's entry to this node's entry.
   void inherit_root();
   void forget_root(const Node& former_primary) { roots_[former_primary] = {}; }
-  // Called when this replica leaves its primary. If that primary is healthy, it still has the data, so the next full
-  // sync need not set this copy aside.
+  // Called when this replica leaves its primary for another one. If the old primary is healthy, it still has the data.
+  // The next full sync may then discard this copy without first saving it to a file.
   void release_redundant_copy();
   void review_root();
 
@@ -107,7 +108,7 @@ class LocalCopy : Context {
   void forget_witnesses() { sightings_.clear(); }
 
  private:
-  // A history that this replica's primary reported to some node, and the time of that report.
+  // A timeline history that this replica's primary reported to a voter or to this node, and when it did so.
   struct Sighting {
     TimelineHistory history;
     Instant at{};
@@ -153,7 +154,9 @@ class LocalCopy : Context {
   TimelineName released_root_;
 
   DataLoss loss_;
-  ReplOffset primary_reached_;  // the highest offset that a primary with no history reported while unlinked
+  // The highest offset in the primary's heartbeats while the replication link was down. It shows how many writes this
+  // replica missed if the timeline histories cannot be compared.
+  ReplOffset primary_reached_;
   std::vector<Sighting> sightings_;
 };
 

@@ -1,9 +1,9 @@
 // A node that begins to serve less than its shard held records the loss, and the operator reports it as DataLost.
 //
-// With `acknowledge primary`, a replica that stayed linked until its primary failed may lack the last writes, and no
-// loss is reported. A replica that was cut off earlier does report a loss. To tell the two cases apart, each vote says
-// how far the primary had got when the voter last heard from it. The winner was cut off if it lacks those writes and
-// its link was already silent at that time.
+// With `acknowledge primary`, a promoted replica may lack the last writes. That is not reported if the replica stayed
+// linked until its primary failed, but it is reported if the replica was cut off earlier. To tell the two cases apart,
+// each vote says how far the primary had got when the voter last heard from it. The replica was cut off if it lacks
+// some of those writes, and its replication link was already silent at that time.
 #include <fmt/core.h>
 
 #include "node/cluster/copy/local_copy.h"
@@ -36,7 +36,8 @@ void LocalCopy::note_primary_offset() {
 int64_t LocalCopy::bytes_missed_while_cut_off(const Sighting& sighting) const {
   const int64_t missed = timelines::bytes_only_in(sighting.history, history_);
   if (missed == 0) return 0;
-  // Each process logs on its own timeline. If we lack that timeline, we never followed the process that was sighted.
+  // Each start of the primary begins a new timeline. If this replica lacks the newest one that was reported, it was
+  // never linked to that run of the primary, so it was cut off.
   if (std::ranges::count(history_.timelines, sighting.history.timelines.back().name, &timelines::Timeline::name) == 0)
     return missed;
   if (linked_until_ > sighting.at - kHeartbeatInFlight) return 0;
@@ -44,8 +45,8 @@ int64_t LocalCopy::bytes_missed_while_cut_off(const Sighting& sighting) const {
   return replication_.link_up && was_heard_here && now() - sighting.at < kOldestReport ? 0 : missed;
 }
 
-// Returns how many bytes of writes a stopped sibling has that this replica lacks. A running sibling counts as 0: it may
-// seem ahead only because its heartbeat is newer than the last report of our own offset.
+// Returns how many bytes of writes `sibling` (a replica of the same primary) has that this replica lacks. Returns 0 if
+// the sibling is still replicating: it may seem ahead only because its offset was read later than this replica's.
 int64_t LocalCopy::bytes_only_in_stopped_sibling(const Node& sibling) const {
   const bool has_stopped = sibling.has(kUnreachable) || sibling.generation.held_partial;
   if (&sibling == self_ || !has_stopped || sibling.told.is_loading || !is_ahead(sibling, self_->primary->id, *self_))
@@ -67,7 +68,8 @@ int64_t LocalCopy::missed_bytes() const {
 
 bool LocalCopy::may_lack_last_writes() const {
   const Node& primary = *self_->primary;
-  // A partial copy may lack writes, unless the primary has complete files and this copy has every write in them.
+  // A copy that was loaded from files and has not synced since (a partial copy) may lack writes. The exception is when
+  // the primary has restarted from complete files, and this copy has every write in those files.
   const bool has_its_files = primary.told.has_complete_files &&
                              timelines::compare(history_, primary.told.copy).has_common_past() &&
                              timelines::bytes_only_in(primary.told.copy, history_) == 0;
@@ -79,7 +81,8 @@ bool LocalCopy::may_lack_last_writes() const {
 void LocalCopy::record_loss_by_promotion() {
   const Node& primary = *self_->primary;
   if (in_sync_->is_in_sync() && !replication_.diverged && !is_outdated()) return;
-  // A former primary without keys has lost data only if its new shard has writes, under another root than ours.
+  // A former primary holds its own data, so having no keys is normally no loss. It is a loss if the shard that it has
+  // joined has writes, and the two copies are unrelated (they began on different timelines).
   const bool is_foreign =
       origin_of(history_, primary) == Origin::kForeign && primary.told.copy.last_write > ReplOffset();
   if ((held_.source != self_->id || is_foreign) && holds_nothing_of(primary) && !replication_.link_up) {

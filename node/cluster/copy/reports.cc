@@ -20,8 +20,8 @@ void LocalCopy::on_event(const DatasetLoaded& e) {
   is_partial_ = e.outcome != DatasetLoaded::Outcome::kNothing;
   if (!is_partial_ && held_ != HeldData()) hold({});
   if (self_->primary == nullptr) return;
-  // The files have keys but no recorded source (we stopped before saving it): assume our primary. Do not assume so for
-  // empty files, which may predate the first sync.
+  // If the files have keys but their source is unknown, this node stopped before it saved the source. Assume that the
+  // keys came from its primary. Assume nothing about empty files, which may predate the first sync.
   if (is_partial_ && !e.non_empty.empty() && held_.source.is_null()) hold({.source = self_->primary->id});
   step_->emit(SetReplicaOf{.primary = self_->primary->id, .reason = "as before the restart"});
   if (self_->primary->version.knows_histories()) gossip_->send_ping(*self_->primary);
@@ -39,8 +39,8 @@ void LocalCopy::on_event(const ReplicationStatus& e) {
   replication_ = e;
 }
 
-// Begins a new generation, because the files will lack the next writes. Files count as complete only for the generation
-// that they name, so a restart will not trust them.
+// Called when this node is about to take writes that its files will not get. The files may still be marked as complete,
+// but that mark is valid for only one data generation. So begin a new one, and a restart will not trust the files.
 void LocalCopy::on_event(const FilesEnded&) {
   if (!is_loaded_ || !self_->is_primary() || held_.source != self_->id) return;
   generation_ = next_generation();
@@ -63,8 +63,8 @@ void LocalCopy::on_event(const SyncedFrom& e) {
       step_->changed(Urgency::kTick);
     }
   }
-  // Leave the generation unknown if the primary now awaits a takeover. Such a primary syncs no replica, so this data
-  // came from one of its earlier starts.
+  // Record which of the primary's data generations this copy came from. Leave that unknown if the primary has restarted
+  // and awaits a takeover: it syncs no replica in that state, so the copy is from before the restart.
   const bool is_named = primary->generation_heard && !primary->generation.awaiting_takeover;
   const HeldData synced{e.primary, is_named ? primary->generation.generation : DataGeneration()};
   if (synced == held_) return;

@@ -27,8 +27,9 @@ void LocalCopy::rename_root(const Node& primary, TimelineName name) {
   if (name != root_of(primary).name) set_root(primary, {name, root_of(primary).version + 1});
 }
 
-// Adopts the root that a peer reports for our shard, if that root has a higher version, or the same version and comes
-// from our primary. A serving primary instead keeps its own root, and gives it a version above the peer's.
+// Handles a peer's report of this shard's root (the timeline on which its data began). The report wins if its version
+// is higher than the known one, or if the versions are equal and the sender is this node's primary. But a serving
+// primary never gives up its root. It raises its own version above the peer's instead.
 void LocalCopy::learn_root_of_own_shard(const Node& sender, const bus::ShardRoot& told) {
   const Node& primary = self_->shard_primary();
   const bus::ShardRoot known = root_of(primary);
@@ -54,8 +55,8 @@ void LocalCopy::release_redundant_copy() {
   if (primary->told.root.name == history_.root) released_root_ = history_.root;
 }
 
-// Makes the root of a serving primary's data the shard's root. If the data has no root, the shard keeps its last one,
-// so running an older release for a while does not change the root.
+// On a serving primary, records the timeline on which its data began as the shard's root. Data that was written by an
+// older release has no root. The shard then keeps the root that it had, so a temporary downgrade does not change it.
 void LocalCopy::review_root() {
   if (!recovery_->has_settled_data() || !history_.is_known()) return;
   if (history_.root != TimelineName()) return rename_root(*self_, history_.root);

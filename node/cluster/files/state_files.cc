@@ -18,7 +18,7 @@ namespace guccho::cluster {
 namespace {
 
 constexpr Millis kSaveLater{1000};
-// Changes to other nodes are saved at most this often: each write blocks the control thread and delays slot moves.
+// News about other nodes is saved at most this often, since each write blocks the control thread and delays slot moves.
 constexpr Millis kSaveNews{100};
 constexpr Millis kSaveAgain{250};
 
@@ -102,8 +102,8 @@ void StateFiles::schedule_delayed_writes() {
   save_nodes_conf();
 }
 
-// Returns the nodes of this shard that follow no primary. The state file lists them, since nodes.conf does not show
-// their shard.
+// Returns the other nodes of this shard that have no known primary. nodes.conf shows a node's shard only through its
+// primary, so the state file must list these nodes.
 std::vector<NodeId> StateFiles::shard_members() const {
   std::vector<NodeId> ids;
   for (const Node* n : *nodes_) {
@@ -117,8 +117,8 @@ std::vector<std::pair<NodeId, NodeId>> StateFiles::shards_to_remember() const {
   for (const Node* n : *nodes_) {
     if (n->is_primary() && !n->owns_slots() && !n->shard_id.is_null()) shards.insert(n->shard_id);
   }
-  // Also remember the shard of each primary with an open vote. If that primary is dead and its shard is unknown, the
-  // vote would count against every primary.
+  // If this node has voted to replace a primary and has not heard the outcome, remember that primary's shard too.
+  // Otherwise, if the primary is dead after a restart, this node must assume that the vote could replace any primary.
   for (const bus::OpenVote& vote : acceptor_->votes()) {
     if (const Node* n = nodes_->find(vote.primary); n != nullptr && !n->shard_id.is_null()) shards.insert(n->shard_id);
   }
@@ -183,9 +183,9 @@ void StateFiles::end_step() {
                        self_->config_epoch > before_step_.config_epoch ||
                        (self_->is_primary() && !before_step_.is_primary);
   require(!commits || due_.nodes_conf, "a vote, an epoch and a promotion are saved in their own step");
-  // The order matters, since the process may crash between the two writes. A promotion saves its data generation (state
-  // file) before its role (nodes.conf). Any other step saves the epoch (nodes.conf) before a voter list that came with
-  // that epoch (state file).
+  // The order matters, since the process may crash between the two writes. A promotion writes the state file first, so
+  // that the new role is never on disk without its data generation. Any other step writes nodes.conf first, so that a
+  // voter list is never on disk without the epoch that came with it.
   const bool is_promoted =
       std::ranges::any_of(step_->promises, [](const Effect& e) { return std::holds_alternative<PromoteSelf>(e); });
   if (due_.state_file && is_promoted) write_state_file();

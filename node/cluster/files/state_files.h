@@ -23,7 +23,7 @@ class StateFiles : Context {
   bool can_save() const { return !failure_; }
   // Returns why the last write failed. Call this only if can_save() is false.
   const std::string& error() const { return failure_->text; }
-  // Returns by how much this node's writes are slower than those of a healthy disk.
+  // Returns how much longer a write takes on this node's disk than on a healthy disk.
   Millis disk_delay() const { return delay_.get(); }
   bool has_unsaved_news() const { return due_.soon; }
   bool will_save_state_file() const { return due_.state_file; }
@@ -35,7 +35,8 @@ class StateFiles : Context {
   void save_soon() { due_.soon = true; }
   // Called when this node learns a fact that another node has already saved. The write to nodes.conf can then wait.
   void note_news();
-  // Removes obsolete entries from the state file within a second, but only after nodes.conf has recorded their outcome.
+  // Rewrites the state file within a second, to drop entries such as finished votes and moves. nodes.conf is written
+  // along with it, so that the outcome of a vote or move is on disk before its entry goes.
   void prune_state_file_later() { due_.pruning = due_.later = true; }
   void note_ended_move();
 
@@ -58,14 +59,14 @@ class StateFiles : Context {
   Answer handle(const request::SaveConfig&);
   void on_event(const DiskStatus& e);
   void begin_step();
-  // Adds the files that are due to the effects of the step.
+  // Adds a write to the step's effects for each file that is due.
   void end_step();
 
  private:
   struct Due {
     bool nodes_conf = false;
     bool state_file = false;
-    bool blocks = false;  // If this write fails, the node takes no further step until it succeeds.
+    bool blocks = false;  // True if a failure of this write must stop all further steps until a retry succeeds.
     bool later = false;
     bool soon = false;
     bool pruning = false;

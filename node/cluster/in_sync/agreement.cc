@@ -30,8 +30,9 @@ void InSyncReplicas::restart_round() {
   is_round_won_ = false;
 }
 
-// Returns the round for `set`, and restarts the round if the set has changed. The set can change without propose():
-// after a restart, a peer's ledger may bring a newer set of this primary.
+// Returns the round that collects the voters' answers for `set`, and restarts it if the set has changed. The set can
+// change without a call to propose(): after a restart, a peer may tell this primary of a newer set that it had
+// forgotten.
 Round& InSyncReplicas::round_for(const InSyncSet& set) {
   if (proposed_ != set) {
     proposed_ = set;
@@ -61,7 +62,8 @@ void InSyncReplicas::pursue() {
   round.ask_again_at(now() + failures_->repeat_period(kAskForSetAgain));
   for (const Node* n : *nodes_) {
     if (n == self_ || (!voters_->is_voter(*n) && n->primary != self_)) continue;
-    // Until the round is won, also ask voters that have answered: their next ledger may make their answer count.
+    // Until a majority agrees, ask even the voters that have accepted. An answer does not count while its voter may
+    // have been replaced in an election, and a later answer may remove that doubt.
     if (!is_round_won_ || !round.has_accepted(n->id)) links_->send_claim(*n, bus::ClaimBody::Step::kAskRoster);
   }
 }
@@ -70,7 +72,7 @@ void InSyncReplicas::pursue() {
 void InSyncReplicas::on_request(const Node& sender) {
   const InSyncSet* set = acceptor_->in_sync_sets().of(sender.id);
   if (set == nullptr) return;
-  // Save pending changes to nodes.conf too, so that after a restart we still know that the sender owns its slots.
+  // Also write any pending changes to nodes.conf, so that this node still knows the sender's slots after a restart.
   if (files_->has_unsaved_news()) files_->save_state_file_with_nodes();
   const bool is_stored = confirm(sender, *set);
   if (!is_stored && files_->can_save()) step_->mark(Mark::kRosterBlocked);
@@ -84,10 +86,11 @@ void InSyncReplicas::on_stored(const Node& sender, const bus::Message& m) {
 }
 
 void InSyncReplicas::on_generation(const Node& sender, const bus::GenerationInfo& told) {
-  // If the sender has a new boot ID, ask it again to store our set: it may have lost its files.
+  // If the sender has a new boot ID, it may have lost its files. So ask it again to store this node's in-sync set.
   if (told.boot != sender.generation.boot) round_.forget_acceptance(sender.id);
   if (&sender == self_->primary && told.keeps_roster != sender.generation.keeps_roster) step_->changed(Urgency::kNow);
-  // If the sender no longer keeps a set but its old set still binds here, tell it, so that it can cancel the old set.
+  // A primary may have stopped using `acknowledge replica` while this node still enforces its old in-sync set. If so,
+  // send that set to the primary, which can then cancel it.
   if (sender.is_primary() && !told.keeps_roster && !told.awaiting_takeover &&
       acceptor_->in_sync_sets().binding(sender.id) != nullptr) {
     links_->send_claim(sender, bus::ClaimBody::Step::kNews);

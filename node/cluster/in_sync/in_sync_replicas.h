@@ -7,7 +7,8 @@
 //
 // States:    Off -> Gathering -> Proposed -> Open. Open begins when a majority has stored the primary's first set.
 //            A slot owner acknowledges writes only in Off and Open. After an election or a restart it is in Gathering.
-// Messages:  AskRoster and RosterStored, whose ledgers carry the sets. Health notes ask the judges to probe a port.
+// Messages:  AskRoster asks a voter to store a set, and RosterStored confirms it. Before the primary drops a running
+//            replica, it sends health notes that ask peers to probe its client port.
 // Saved:     The acceptor saves each set.
 // Waits:     Gathering waits up to 250 ms for running replicas, and with no limit for a reachable majority.
 //            A replica falls behind when its link ends, or after a node timeout without progress. Replies then wait,
@@ -31,12 +32,12 @@ class InSyncReplicas : Context {
   // --- the primary (primary.cc) ---
   // Returns the rule that tells the runtime which replicas each reply must wait for.
   const MemberRule& rule() const { return rule_; }
-  // Returns true if replies wait for a majority to store a set.
+  // True if client replies are held back until a majority of the voters has stored a new in-sync set.
   bool waits_for_voters() const;
-  // Called when this node loses slots to another node. The replies that are waiting must then never be sent.
+  // Called when this node loses slots to another node. Client replies that still wait for replicas must never be sent.
   void note_lost_slots();
   void on_reelection();
-  // Called when a judge reports that it has connected to this primary's client port.
+  // Called when a peer that was asked to probe this primary's client port reports that it could connect.
   void on_port_open();
   void review();
   void check() const;
@@ -55,7 +56,8 @@ class InSyncReplicas : Context {
   // Returns true if this replica's primary has an in-sync set that does not list this replica.
   bool is_left_out() const;
   bus::Standing own_standing() const;
-  // Returns the entry for this candidate's primary, which is the only member of the candidate's provisional set.
+  // Returns an in-sync set entry for this replica's primary. A candidate's vote request carries a set with only this
+  // entry, so that the old primary can be elected again if the winner fails at once.
   InSyncSet::Entry entry_of_primary() const;
   void ask_for_missed_set();
   // Returns the in-sync replicas to report, or nullopt if the shard has no set.
@@ -68,8 +70,9 @@ class InSyncReplicas : Context {
   enum class Phase : uint8_t { kOff, kGathering, kProposed, kOpen };
   struct Awaited {
     InSyncSet::Entry entry;
-    uint64_t since_version = 0;       // the first version of `rule_` that waits for this replica
-    std::optional<ReplOffset> needs;  // At this offset, the replica has all writes from before it was awaited.
+    uint64_t since_version = 0;  // the first version of `rule_` that waits for this replica
+    // The offset that the replica must reach to have all the writes from before replies began to wait for it.
+    std::optional<ReplOffset> needs;
     ReplOffset received;
     Instant progress_at{};
     bool keeps_up = true;
@@ -82,11 +85,12 @@ class InSyncReplicas : Context {
     std::vector<NodeId> confirmed;
     Instant serves_since{};
     Instant reviewed_at{};
-    // The end of the log at two moments, 100 ms apart. A replica that has reached `older_mark` is close enough to join.
+    // The log's end offset is sampled every 100 ms, and these are the last two samples. Once a replica has reached the
+    // older one, it is close enough that replies begin to wait for it.
     ReplOffset older_mark;
     ReplOffset newer_mark;
     Instant marked_at{};
-    // Timers for the two checks that this primary makes before it drops a running replica.
+    // Timers for the checks of this primary's own client port and bus port, which precede dropping a running replica.
     std::optional<Instant> port_check_until;
     Instant query_at{};
   };

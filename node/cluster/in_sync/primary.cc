@@ -14,7 +14,7 @@
 namespace guccho::cluster {
 namespace {
 
-// The first set waits this long for running replicas, so that the shard does not begin with a single copy.
+// A new primary waits this long for running replicas to join its first in-sync set, to avoid holding the only copy.
 constexpr Millis kGatherTime{250};
 constexpr Millis kMarkPeriod{100};
 constexpr Millis kLookAtJoiner{2};
@@ -60,9 +60,9 @@ void InSyncReplicas::admit_replicas() {
   }
 }
 
-// Updates whether the replica keeps up: it must be linked with the same boot ID, still be a known node, and have made
-// progress within the node timeout. Having the whole log counts as progress. If this primary was suspended, the timeout
-// starts again.
+// Updates `replica.keeps_up`. A replica keeps up if it is a known node, is linked with an unchanged boot ID, and has
+// made progress within the node timeout. Having the whole log counts as progress. The timeout restarts if this primary
+// was suspended.
 void InSyncReplicas::follow_progress(Awaited& replica, bool was_suspended) {
   const ReplicationStatus& status = copy_->replication();
   const auto report = std::ranges::find_if(
@@ -94,9 +94,9 @@ bool InSyncReplicas::drops_running_replica(const InSyncSet& set, const Entries& 
   });
 }
 
-// Delays the drop of a running replica while the judges probe this primary's client port. If that port is closed, the
-// replica is not at fault and must stay electable. Returns true once a judge has reached the port, or once the replica
-// has had time to take over, even if no judge got through.
+// Returns true if this primary may drop a running replica from the in-sync set. The replica may lag only because this
+// primary's client port is closed, and must then stay electable. So peers are first asked to probe that port. The drop
+// may go ahead as soon as one of them connects, or else after the replica has had time to take over.
 bool InSyncReplicas::check_own_port() {
   if (primary_.port_check_until) return now() >= *primary_.port_check_until;
   bool has_asked = false;
@@ -111,9 +111,9 @@ bool InSyncReplicas::check_own_port() {
   return !has_asked;
 }
 
-// Returns true if a majority of the voters has recently reached this node on connections that they opened. If our bus
-// port were closed, the voters could store a set without the replica, but their answers would never arrive. The shard
-// would then be stuck.
+// True if a majority of the voters has recently sent a message through this node's own bus port. This is checked
+// before a replica is dropped. If the port were closed, the voters could store a set without the replica, but their
+// answers would never arrive. This primary could then acknowledge nothing, and the replica could not be elected.
 bool InSyncReplicas::check_voters_get_through() {
   Tally heard = voters_->tally();
   for (const Node* n : *nodes_) {
@@ -139,8 +139,8 @@ void InSyncReplicas::update_set() {
   if (!drops) primary_.port_check_until.reset();
   if (last != nullptr && last->members == entries) return;
   if (!files_->can_save() || (is_first && keep_gathering(entries))) return;
-  // Propose only while we reach a majority. A set that only a minority stores would release no reply, and could keep a
-  // good replica from being elected.
+  // Propose a set only while a majority of the voters is reachable. If only a minority stored the set, client replies
+  // would still have to wait, and the set could keep a good replica from being elected.
   if (availability_->is_confirming_presence() || !voters_->reaches_quorum()) return;
   if (drops && !(check_own_port() && check_voters_get_through())) return;
   for (Awaited& a : primary_.awaited) a.was_listed |= lists(entries, a.entry);
@@ -194,7 +194,8 @@ void InSyncReplicas::publish_rule() {
   const bool has_switched = rule.active != rule_.active;
   rule_ = std::move(rule);
   step_->changed(Urgency::kNow);
-  // Tell the replicas now: they report each write immediately only while their primary's heartbeats ask for it.
+  // If this primary starts or stops waiting for replicas, send them a heartbeat now. It tells them whether to report
+  // each write immediately.
   if (has_switched) gossip_->ping_replicas();
 }
 
@@ -210,7 +211,7 @@ void InSyncReplicas::review() {
   if (is_on) {
     lead();
   } else if (is_loaded_primary) {
-    // After a switch to `acknowledge primary`, propose a last, non-binding set, so that voters may elect any replica.
+    // After a switch to `acknowledge primary`, cancel the in-sync set: propose one that lets voters elect any replica.
     if (serves && files_->can_save() && own_set() != nullptr) propose(false, {});
     pursue();
   }

@@ -1,4 +1,5 @@
-// A replica is in sync if its primary's set lists it with its current boot ID. Losing data changes that ID.
+// A replica is in sync if its primary's in-sync set lists it with its current boot ID. The boot ID is a random number
+// that changes whenever the replica loses data.
 #include <fmt/core.h>
 
 #include "node/cluster/copy/local_copy.h"
@@ -30,8 +31,8 @@ InSyncSet::Entry InSyncReplicas::entry_of_primary() const {
   return {self_->primary->id, has_its_data ? told.boot : InSyncSets::kNoBoot};
 }
 
-// Asks the voters for a failed primary's last set, which may not have reached this replica or every voter. The query
-// and each answer carry a ledger, so both sides learn the set.
+// Asks the voters for the last in-sync set of this replica's failed primary. That set may have reached only some nodes.
+// The query and the answers both carry the sets that their sender knows, so whichever side lacks the set learns it.
 void InSyncReplicas::ask_for_missed_set() {
   const Node* primary = self_->primary;
   if (primary == nullptr || !primary->failed() || is_in_sync()) return;

@@ -39,8 +39,8 @@ void Incarnations::reject(const Node& sender, const MessageReceived& e) {
   links_->send_message(e.link, std::move(rejection));
 }
 
-// True if the peer's accepted process still answers. An old last answer alone does not make this false, since a large
-// cluster pings each peer rarely: a PING must also be overdue.
+// True if the process that this node accepts as `peer` still answers. It has stopped answering only if its last answer
+// is old and a PING is overdue. An old answer alone proves nothing, since a large cluster pings each peer rarely.
 bool Incarnations::still_answers(const Node& peer) const {
   const std::optional<Instant> answered_at = peers_[peer].answered_at;
   if (!links_->is_open(peer) || !answered_at) return false;
@@ -80,8 +80,8 @@ bool Incarnations::admits_process(const Node& sender, const MessageReceived& e) 
     peer.answered_at = now();
     peer.rejected_us_at.reset();
   }
-  // A duplicate handles only PONGs and PINGs. A lasting duplicate ignores PINGs too, so that any peer that has accepted
-  // it switches back to the original process.
+  // A duplicate process handles only PINGs and PONGs. After two node timeouts as a duplicate, it stops answering PINGs
+  // too, so that any peer that has accepted it switches back to the original process.
   return !is_duplicate() || h.type == bus::MessageType::kPong ||
          (h.type == bus::MessageType::kPing && !is_lasting_duplicate());
 }
@@ -111,9 +111,9 @@ void Incarnations::review() {
                          self_->id.view()));
 }
 
-// Tells the sender if the previous process with its ID had writes that the sender lacks. While a primary is frozen, its
-// peers may accept a duplicate. If the duplicate ends and the original returns, only the peers know of the duplicate's
-// writes.
+// Detects writes that were lost with a duplicate process. While a primary is frozen, its peers may accept a second
+// process with its ID, which takes writes. If that process ends and the original resumes, only the peers know of those
+// writes. So this node tells the sender if the previous process with its ID had writes that the sender lacks.
 void Incarnations::compare_with_former_process(const Node& sender) {
   Peer& peer = peers_[sender];
   const bool has_settled_data = sender.told.root.name != TimelineName();
@@ -128,7 +128,8 @@ void Incarnations::compare_with_former_process(const Node& sender) {
       sender, {HealthNote::Kind::kDuplicateWrote, sender.id, std::chrono::ceil<Millis>(now() - peer.former_told_at)});
 }
 
-// Records the loss of a duplicate's writes. Several peers report the same duplicate, so only the first report counts.
+// Called when a peer reports that another process took writes under this node's ID. Records those writes as lost.
+// Several peers report the same process, so only the first report counts.
 void Incarnations::on_duplicate_wrote(const HealthNote& note) {
   const bool ran_beside_it = now() - note.delay > step_->started;
   if (!ran_beside_it || !self_->owns_slots() || copy_->last_loss().at >= step_->wall - note.delay) return;

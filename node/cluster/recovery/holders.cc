@@ -11,8 +11,8 @@
 
 namespace guccho::cluster {
 
-// True if `source` is or may have been a primary of this shard. An earlier primary's data counts, since it may be all
-// that is left. A node whose shard is unknown also counts, since it may be such a primary.
+// True if data that came from the node `source` may be this shard's data. That includes the shard's earlier primaries,
+// whose data may be all that is left. It also includes nodes of an unknown shard, which may be such primaries.
 bool Recovery::is_of_this_shard(const NodeId& source) const {
   if (source.is_null()) return false;
   const Node* node = nodes_->find(source);
@@ -20,7 +20,8 @@ bool Recovery::is_of_this_shard(const NodeId& source) const {
          node->shard_id == self_->shard_id;
 }
 
-// True if `node` may belong to this shard. Outdated files may still list a current replica as our primary.
+// True if `node` may belong to this shard. The roles that this node loaded from outdated files may be wrong: a node
+// that is now its replica may still be listed as its primary.
 bool Recovery::was_in_this_shard(const Node& node) const {
   if (node.primary == self_) return true;
   if (node.owns_slots() || primary_or_self(node).owns_slots()) return false;
@@ -58,8 +59,8 @@ bool Recovery::is_better(const Node& replica, const Node* best) const {
 bool Recovery::holds_more_than(const Node& replica, const OlderCopy& files) const {
   if (copy_->origin_of(files.history, *self_) == Origin::kForeign && replica.told.copy.last_write > ReplOffset())
     return true;
-  // In a tie with files of an earlier generation, prefer a replica whose copy was not loaded from files. The shard then
-  // need not report a possible loss.
+  // If the files are from an earlier data generation, an equally good replica wins, unless it too loaded its copy from
+  // files. If that replica takes over, the shard need not report a possible loss.
   const bool wins_tie = files.is_of_earlier_generation && !replica.generation.held_partial;
   const std::partial_ordering order = timelines::rank(replica.told.copy, files.history);
   if (order == std::partial_ordering::unordered) return replica.offset > files.offset || wins_tie;
@@ -71,8 +72,8 @@ bool Recovery::holds_more_than(const Node& replica, const OlderCopy& files) cons
 Recovery::Holders Recovery::find_holders(const AwaitingTakeover& wait) const {
   Holders holders;
   for (const Node* n : *nodes_) {
-    // A Redis node never reports what it holds. So a Redis replica only delays the end of the wait, and any other Redis
-    // node is skipped.
+    // A Redis node never reports which data it holds, so it is never asked to take over. If it is a replica of this
+    // primary, it causes only a limited wait. Otherwise it is skipped.
     const bool is_redis = failures_->has_answered(*n) && !n->is_guccho();
     const bool is_replica = n->primary == self_;
     if (!n->is_peer() || (is_redis && !is_replica)) continue;
@@ -89,7 +90,8 @@ Recovery::Holders Recovery::find_holders(const AwaitingTakeover& wait) const {
     if (has_more && can_be_asked && is_better(*n, holders.best)) holders.best = n;
     const Origin origin = copy_->origin_of(n->told.copy, *self_);
     holders.some_foreign |= origin == Origin::kForeign;
-    // Wait for a replica that has missed the shard's latest root: it offers its copy only after learning that root.
+    // A replica offers its copy only if it believes that the copy began on the same timeline as the shard's data (the
+    // root). If the copy is right but the replica still remembers another root, wait until it learns the current one.
     const TimelineName its_root = n->told.receivers_root.name;
     const bool lacks_root =
         origin == Origin::kShard && its_root != TimelineName() && its_root != copy_->root_of(*self_).name;

@@ -32,8 +32,9 @@ void Recovery::set_asking(bool is_asking) {
   step_->changed(Urgency::kNow);
 }
 
-// True if the replica has all the writes of the files, and later ones from before this restart. The files' last
-// timeline began with this process, so a replica on that timeline got its later writes from us and does not count.
+// True if the replica has every write in the files, plus later writes from before this primary restarted. The restart
+// began a new timeline, the last in `files`. A replica on that timeline does not count, since it has synced after the
+// restart.
 bool Recovery::continues_files(const Node& replica, const TimelineHistory& files) const {
   const TimelineHistory& copy = replica.told.copy;
   return std::ranges::count(copy.timelines, files.timelines.back().name, &timelines::Timeline::name) == 0 &&
@@ -46,7 +47,8 @@ bool Recovery::beats_files(const Node& replica, const TimelineHistory& files) co
   if (copy_->origin_of(files, *self_) == Origin::kForeign)
     return copy_->origin_of(copy, *self_) == Origin::kShard && copy.last_write > ReplOffset();
   if (continues_files(replica, files) || timelines::is_far_ahead(copy, files)) return true;
-  // A diverged copy can win only if the shard has no in-sync set. With a set, its extra writes were never acknowledged.
+  // If the replica and the files have diverged, the replica can win only in a shard without an in-sync set. In a shard
+  // with a set, the writes that only the replica has were never acknowledged.
   return acceptor_->in_sync_sets().binding(self_->id) == nullptr && timelines::rank(copy, files) > 0 &&
          timelines::bytes_only_in(copy, files) > 0;
 }
@@ -54,15 +56,15 @@ bool Recovery::beats_files(const Node& replica, const TimelineHistory& files) co
 bool Recovery::owes_answer(const Node& replica, Instant deadline) const {
   const bool has_read_marks = replica.told.is_loading && replica.told.copy.is_known();
   if (replica.generation_heard || has_read_marks || replica.is_redis()) return false;
-  // Wait past the deadline for a replica that has just sent its first heartbeat. That heartbeat never has a history,
-  // but the next one will.
+  // A replica's first heartbeat never carries its timeline history, but the second one does. So if the first one has
+  // just arrived, wait for the second, even past the deadline.
   const bool is_about_to_answer = replica.version.knows_histories() && replica.told_at == Instant() &&
                                   now() - failures_->heard_at(replica) < config_.node_timeout;
   return now() < deadline || is_about_to_answer;
 }
 
-// Reports a loss when a replica shows newer writes after this primary has begun to serve. The replica will set those
-// writes aside before its full sync.
+// Reports a loss. Called when this primary already serves its files, and then hears that a replica has writes that the
+// files lack. The replica will save those writes to a separate file before its full sync.
 void Recovery::report_late_answer(const Node& replica, const TimelineHistory& files) {
   const auto bytes = static_cast<uint64_t>(timelines::bytes_only_in(replica.told.copy, files));
   step_->log(LogLevel::kWarning,
@@ -114,8 +116,9 @@ void Recovery::review() {
   if (waits) step_->wake_at(deadline);
 }
 
-// Makes this node a primary again, with an outdated copy, so that its best replica takes over. A node saves an epoch
-// before it tells any peer, so files that lack the epoch are older than this node's election.
+// Called when this node started as a replica, but a peer says that it was elected primary. A node saves its election
+// before it tells any peer, so this node's files must predate the election. It becomes a primary again and marks its
+// copy as outdated, so that its best replica takes over.
 void Recovery::resume_forgotten_role(const bus::UpdateBody& told) {
   if (!copy_->is_loaded() || copy_->replication().full_sync || told.slots == nullptr || told.slots->empty()) return;
   if (slots_->has_newer_owner(*told.slots, told.config_epoch)) return;
@@ -146,7 +149,8 @@ void Recovery::resume_forgotten_slots(const bus::UpdateBody& told) {
   slots_->resume(told);
   copy_->note_outdated(told.config_epoch);
   if (copy_->is_loaded() && !is_awaiting_takeover()) {
-    // Prefer the history from the start. The current one may have grown by deleting the keys of lost slots.
+    // Compare the replicas with the history as it was loaded. Since then, this node may have logged writes of its own,
+    // by deleting the keys of slots that it lost.
     await_better_copy(complete_files() != nullptr ? complete_files()->history : copy_->history());
   }
   gossip_->broadcast_pong();

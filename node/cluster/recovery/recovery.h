@@ -81,10 +81,13 @@ class Recovery : Context {
     const Node* best = nullptr;
     bool some_silent = false;
     bool silent_in_shard = false;
-    bool silent_replica_is_up = false;  // A silent replica is not suspected, so it will probably speak soon.
-    bool some_unavailable = false;      // A replica has the data or is loading it, but cannot be asked now.
+    // True if a replica has not reported yet but is not suspected of failure, so its report will probably come soon.
+    bool silent_replica_is_up = false;
+    // True if a replica may have the data, but cannot take over yet: it is unreachable or still loading, for example.
+    bool some_unavailable = false;
     bool forbids_timeout = false;
-    bool some_foreign = false;  // A replica's data has another root than the shard's.
+    // True if some replica's data is unrelated to the shard's: it began on a different timeline.
+    bool some_foreign = false;
   };
 
   // holders.cc

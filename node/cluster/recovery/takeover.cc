@@ -49,9 +49,9 @@ void Recovery::describe(bus::GenerationInfo& info) const {
 
 void Recovery::on_loaded(const DatasetLoaded& e) {
   const bool is_complete = e.outcome == DatasetLoaded::Outcome::kComplete;
-  // Decide whether data was lost. The generation is unknown if the state file was lost, or if redis-server wrote
-  // nodes.conf. A slot owner must then assume that a replica holds more. Even complete files count as a loss if they
-  // only hold what was left after an earlier loss.
+  // Decide whether data was lost. Without a saved data generation, this node cannot tell what it held, so it assumes a
+  // loss if it owns slots. (That happens if the state file is gone, or if redis-server wrote nodes.conf.) With a
+  // generation, data was lost if the files are incomplete, or hold only what was left after an earlier loss.
   const bool is_known = copy_->has_generation();
   const bool was_whole = copy_->held().source == self_->id && !copy_->is_outdated();
   const bool has_lost_data = is_known ? !is_complete || !was_whole : self_->owns_slots();
@@ -97,8 +97,8 @@ void Recovery::ask_to_take_over(AwaitingTakeover& wait, const Node& candidate) {
 bool Recovery::wait_for_in_sync_replicas(AwaitingTakeover& wait) {
   const InSyncSets& sets = acceptor_->in_sync_sets();
   if (sets.binding(self_->id) == nullptr) {
-    // The in-sync set may have been lost with the state file. If so, propose an empty set: the voters' answers then
-    // bring the real one.
+    // If this node has lost its state file, it may have had an in-sync set that it no longer knows. To find out, it
+    // proposes an empty set. The voters' answers then include the real one.
     const bool may_have_lost_set =
         voters_->has_forgotten() && config_.acknowledge_replica && sets.of(self_->id) == nullptr;
     if (may_have_lost_set) acceptor_->void_in_sync_sets_of(self_->id, ConfigEpoch());
@@ -113,7 +113,8 @@ bool Recovery::wait_for_in_sync_replicas(AwaitingTakeover& wait) {
     const bool is_ready = n->generation_heard && !n->told.is_loading && n->primary == self_;
     if (is_ready && links_->is_open(*n) && !n->failed() && is_better(*n, best)) best = n;
   }
-  // Give up on the in-sync replicas only after a majority has confirmed the set, since a newer set may exist.
+  // Even if no replica in the set has the data, keep waiting until a majority of the voters has confirmed the set. They
+  // may know a newer set, which lists other replicas.
   wait.has_no_in_sync_replica = !some_may_hold_data && (in_sync_->is_confirmed() || !self_->owns_slots());
   if (best != nullptr && (wait.candidate.is_null() || now() - wait.asked_at >= kAskCandidateAgain))
     ask_to_take_over(wait, *best);
@@ -137,7 +138,8 @@ void Recovery::tick() {
   auto* wait = std::get_if<AwaitingTakeover>(&state_);
   if (wait == nullptr) return;
   if (incarnations_->is_duplicate()) {
-    wait->since = now();  // Restart the wait, since the replicas are talking to the other process.
+    // Another process runs with this node's ID, and the replicas report to that one. So restart the wait.
+    wait->since = now();
     return;
   }
   if (wait_for_in_sync_replicas(*wait)) return;
@@ -145,8 +147,9 @@ void Recovery::tick() {
   if (holders.best != nullptr) return ask_best_holder(*wait, holders);
   // If our copy is known to be outdated, wait for the shard's other nodes without a limit.
   if (copy_->is_outdated() && (holders.silent_in_shard || holders.some_unavailable)) return;
-  // All nodes have answered, and no replica has more: serve. Mark the loss as accepted if we have files or a replica
-  // has foreign data, since a replica gives up its own data only after an accepted loss.
+  // All nodes have answered and no replica has more, so serve. A replica refuses to sync from a primary that has lost
+  // data, unless the loss is marked as accepted. So set that mark if a replica may have data to give up: if this
+  // primary serves old files, or if some replica's data is unrelated to the shard's.
   if (!holders.some_silent && !holders.some_unavailable) {
     return serve_own_data(wait->files ? "No replica holds more than the files of this primary: it serves them."
                                       : "No replica holds the data that this primary lost: it serves what it has.",
@@ -162,8 +165,8 @@ void Recovery::tick() {
 void Recovery::on_generation(const Node& sender) {
   const auto* wait = std::get_if<AwaitingTakeover>(&state_);
   if (wait == nullptr) return;
-  // If this primary has no slots, follow the successor as soon as its heartbeat shows that it won. A primary with slots
-  // follows later, when it loses them.
+  // A primary normally becomes the winner's replica when it loses its slots to the winner. A primary without slots
+  // cannot, so it follows as soon as a heartbeat shows who won.
   const bool was_elected =
       wait->candidate == sender.id || (sender.shard_id == self_->shard_id && sender.config_epoch > self_->config_epoch);
   if (sender.is_primary() && !self_->owns_slots() && was_elected)
