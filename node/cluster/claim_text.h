@@ -1,6 +1,7 @@
-// Converts a slot claim to and from one line of text. The state file and the target's reply to the source use it:
+// Converts a slot claim (the proposal of a new owner for some slots) to and from one line of text. The line appears in
+// the state file, and in the reply that the target of a slot move sends to the source:
 //   <from id> <to id> <epoch> <kept epoch> <moved slots> <kept slots>
-// A list of slots looks like "0-99,200-200"; "-" is the empty list.
+// "Kept" is what the target had before. A list of slots looks like "0-99,200-200"; "-" is the empty list.
 #pragma once
 
 #include <optional>

@@ -13,10 +13,11 @@ namespace guccho::cluster {
 struct MemberRule {
   uint64_t version = 0;  // grows when a replica joins `awaited`
   bool active = false;
-  bool closed = false;                           // hold all replies: no majority has stored our first in-sync set
+  // True if all replies must wait, because a majority of the voters has not yet stored our first in-sync set.
+  bool closed = false;
   std::vector<bus::Roster::Entry> awaited = {};  // the in-sync replicas, and those about to join or leave the set
   uint32_t members = 0;                          // how many of `awaited` have every acknowledged write
-  uint64_t losses = 0;                           // grows when we lose slots to another node without a handover
+  uint64_t losses = 0;                           // grows when this node is demoted, or loses slots without a move
   friend bool operator==(const MemberRule&, const MemberRule&) = default;
 };
 
@@ -24,11 +25,11 @@ class MemberWait {
  public:
   static constexpr int64_t kEverything = INT64_MAX;
 
-  // Installs a new rule. `head` is the end of the log. Returns false if the waiting replies must never be sent, because
-  // they may reflect writes that were lost.
+  // Installs a new rule. `head` is the end of the log. Returns false if this node has lost slots while replies were
+  // waiting. Those replies must never be sent, because the new owner may lack the writes that they reflect.
   bool set(const MemberRule& rule, int64_t head);
-  // Records that the replica has received the log up to `offset`. Ignores the replica if its boot ID is not the awaited
-  // one, since the replica may have been elected in between.
+  // Records that the replica has received the log up to `offset`. Ignores a report with another boot ID than the rule
+  // lists. Such a replica has discarded its data since, and may even have been elected primary in between.
   void note_received(const bus::Roster::Entry& replica, int64_t offset);
   // Returns the log position up to which replies may be sent. A reply that depends on a later position must wait.
   int64_t released() const;

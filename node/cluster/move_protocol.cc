@@ -13,13 +13,13 @@ using StepKind = MoveStep::Kind;
 constexpr Millis kSlice{20};
 constexpr Millis kRest{1};
 constexpr Millis kPoll{50};
-// Commands on the moving slots wait this long for the voters' decision. After that the commands are refused, so that
-// their connections can serve other slots.
+// At the end of a move, commands on its slots wait this long for the voters to confirm the new owner. After that the
+// commands are refused, so that their connections can serve other slots.
 constexpr Millis kVotersWait{2000};
 constexpr Millis kFirstSwitch{25};
 constexpr Millis kLongestHold{60'000};
-// A sync that takes longer than kQuickSync is repeated, up to kSlowSyncs times. The next sync should be quicker, since
-// less data is then unconfirmed.
+// A kSync step that takes longer than kQuickSync is repeated, up to kSlowSyncs times. The repeat should be quicker,
+// since the target then has less data left to confirm.
 constexpr Millis kQuickSync{5};
 constexpr int kSlowSyncs = 3;
 constexpr uint64_t kSmallBacklog = uint64_t{256} << 10;
@@ -60,7 +60,8 @@ MoveStep MoveProtocol::next(Instant now, const StepResult& result) {
     case StepKind::kSync:
       return after_sync(now, done);
     case StepKind::kPrepare:
-      // Give up if the target's offer is missing or late. If it is late, the target may have lost its copy since.
+      // Give up this attempt unless the target has offered to take the slots in time. A late offer is unsafe: the
+      // target may have lost the copied keys since it made the offer.
       if (!done || now > step_.until + kPoll) return give_up_switch(now);
       return {StepKind::kHandOver, Hold::kAll, now + kVotersWait};
     case StepKind::kHandOver:
@@ -89,8 +90,8 @@ MoveStep MoveProtocol::after_send(Instant now, const StepResult& result) {
   return step_.hold == Hold::kWrites ? MoveStep{StepKind::kRest, Hold::kNone, now + kRest} : send_step(now);
 }
 
-// Sets how long writes wait during the next send. A backlog that does not shrink delays writes only if nothing else
-// holds up the switch.
+// Sets how long writes must wait during the next kSend step. They wait if the backlog uses too much memory. They also
+// wait if the backlog does not shrink, but only when nothing else keeps the move from finishing.
 void MoveProtocol::pace(const StepResult& result) {
   throttle_ = Micros(0);
   if (result.blocked) return;

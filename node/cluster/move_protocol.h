@@ -18,14 +18,14 @@ struct MoveStep {
   enum class Kind : uint8_t {
     kOpen,      // the target gets ready to receive keys
     kSend,      // the source sends keys, and later changes to them
-    kRest,      // clients that waited get their turn
-    kSave,      // the target's shard puts the copy into its snapshot files
+    kRest,      // a short pause, in which the commands that had to wait can run
+    kSave,      // the target and its replicas save the received keys in their snapshot files
     kSync,      // the target's shard confirms all that was sent
-    kPrepare,   // like kSync, and the target also offers a claim
-    kHandOver,  // the voters decide on the claim
+    kPrepare,   // like kSync; the target then offers a claim, which proposes it as the slots' new owner
+    kHandOver,  // the voters decide whether the target becomes the owner
     kFinish,    // the target owns the slots now: the source deletes its keys
-    kAbort,     // no claim was made: the target deletes its copy
-    kLeave,     // the claim has failed: the source just stops, and the target notices by itself
+    kAbort,     // the move ends before the voters were asked: the target deletes its copy
+    kLeave,     // the voters have not confirmed the move: the source stops, and the target finds out by itself
     kEnd,
   };
   // Says which commands on the moving slots must wait during the step.
@@ -40,8 +40,8 @@ struct StepResult {
   enum class Kind : uint8_t { kDone, kMore, kFailed };
   Kind kind = Kind::kDone;
   // Only a kSend step sets the fields below. That step reports kDone when nothing is left to send.
-  bool scanned = false;  // each key has been sent once
-  bool blocked = false;  // sending waits for something other than the connection
+  bool scanned = false;  // true once every key has been sent at least once
+  bool blocked = false;  // true if a big value cannot be sent until a snapshot of the source has ended
   uint64_t backlog = 0;  // bytes of changes that are left to send
   uint64_t memory = 0;   // bytes of memory that the backlog uses on the source
 };

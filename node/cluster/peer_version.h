@@ -25,7 +25,7 @@ struct PeerVersion {
   bool is_known() const { return server != Server::kUnknown; }
   bool is_guccho() const { return server == Server::kGuccho; }
   bool is_valkey() const { return server == Server::kValkey; }
-  // True if the member is known to lack the features of bus::OwnHeader::kOneServerVersion.
+  // True if the member is known to run Redis, Valkey, or a Guccho dialect before bus::OwnHeader::kOneServerVersion.
   bool is_older() const { return is_known() && dialect < bus::OwnHeader::kOneServerVersion; }
   bool knows_claims() const { return dialect >= bus::OwnHeader::kClaimVersion; }
   bool knows_healing() const { return dialect >= bus::OwnHeader::kHealingVersion; }
@@ -33,7 +33,8 @@ struct PeerVersion {
   bool knows_health_notes() const { return knows_histories(); }
   bool lacks_hybrid_search() const { return is_known() && release.major == 0 && release.minor < 5; }
   bool lacks_healing() const { return is_known() && !knows_healing(); }
-  // False for a member that has sent nothing yet. Otherwise mere silence would stop voters from confirming claims.
+  // True if the member is known to be too old for slot claims. A member that has sent nothing yet does not count,
+  // because its mere silence would then turn off the voters' confirmation of slot moves.
   bool lacks_claims() const { return is_known() && !knows_claims(); }
 
   friend bool operator==(const PeerVersion&, const PeerVersion&) = default;

@@ -33,7 +33,7 @@ struct Refusal : Error {
     kEpochFixed,
     kPrimaryUnreachable,
     kNoCopy,  // this replica never held its primary's data
-    kNoLoss,  // this node is not waiting for a takeover after losing its data
+    kNoLoss,  // the request is only for a primary that has lost its data and awaits a takeover
     kVoteNeeded,
     kMayLoseWrites,  // the request could lose writes that `acknowledge replica` promised to keep
     kLoading,

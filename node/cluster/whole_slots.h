@@ -1,14 +1,15 @@
-// Reply texts for moves of whole slots. The core produces them, and the runtime of the move's source reads them.
+// Reply texts that the core produces during a slot move. The source node's runtime parses them.
 #pragma once
 
 #include <string_view>
 
 namespace guccho::cluster {
 
-// A target refuses a slot with this prefix and the slot's number if SETSLOT is already importing that slot. Some of the
-// slot's keys may then be on the target.
+// A target refuses a slot move if SETSLOT is already importing one of the slots, since some of that slot's keys may
+// then be on the target. The error begins with this prefix and the slot's number.
 inline constexpr std::string_view kOpenSlot = "OPENSLOT ";
-// LeaveSlots returns this if the voters must confirm the switch. "OK" means the unconfirmed switch of older releases.
+// The request LeaveSlots begins a slot move. It returns this text if the voters must confirm the new owner. It returns
+// "OK" if an older release is involved: the slots then change owner without a vote.
 inline constexpr std::string_view kConfirmedSwitch = "CONFIRMED";
 
 }  // namespace guccho::cluster

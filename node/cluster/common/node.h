@@ -14,7 +14,7 @@ inline constexpr uint16_t kUnreachable = bus::kFlagFail | bus::kFlagPfail;
 struct Address {
   std::string ip;           // empty if it is unknown
   uint16_t port = 0;        // the TLS port if the bus uses TLS, and otherwise the plaintext port
-  uint16_t other_port = 0;  // the port of the other kind
+  uint16_t other_port = 0;  // the plaintext port if the bus uses TLS, and otherwise the TLS port
   uint16_t bus_port = 0;
   friend bool operator==(const Address&, const Address&) = default;
 };
@@ -36,7 +36,8 @@ struct Node {
 
   // --- its shard ---
   NodeId shard_id;
-  // The slot owner that led the node's shard when this process started. Tells shards apart until we hear their IDs.
+  // The slot owner of the node's shard, as nodes.conf listed it at startup. It identifies the shard until heartbeats
+  // have told us the shard IDs.
   NodeId primary_at_start;
   const Node* primary = nullptr;      // null for a primary, and for a replica whose primary is unknown
   std::vector<const Node*> replicas;  // ascending by ID
@@ -45,7 +46,7 @@ struct Node {
   uint16_t slot_count = 0;
 
   // --- from the header of its last message ---
-  bool has_spoken = false;  // since this process started
+  bool has_spoken = false;  // true if the node has sent a message since this process started
   PeerVersion version;
   bool takes_extensions = false;
   bool takes_shard_id = false;
@@ -54,7 +55,7 @@ struct Node {
 
   // --- from its last heartbeat ---
   bus::GenerationInfo generation;
-  bool generation_heard = false;  // since this process started
+  bool generation_heard = false;  // true if `generation` has arrived since this process started
   bus::HistoryInfo told;
   Instant told_at{};
 
@@ -90,12 +91,13 @@ inline bool are_of_one_shard(const Node& a, const Node& b) {
          (!a.shard_id.is_null() && a.shard_id == b.shard_id);
 }
 
-// True if `n` understands the voter list. An older release would mistake a joint list for a plain one.
+// True if `n` understands this voter list. Older releases do not understand a *joint* list, with which a decision also
+// needs a majority of the slot owners. They would count only the listed voters.
 inline bool can_read(const Node& n, const bus::VoterList& list) {
   return !list.joint || n.version.knows_healing();
 }
 
-// Returns the first 64 bits of the ID. Heartbeats use this short form to name a move's target, for example.
+// Returns the first 64 bits of the ID. Heartbeats use this short form, for example to name the target of a slot move.
 inline uint64_t short_name(const NodeId& id) {
   return timelines::name_of(id.view()).value;
 }

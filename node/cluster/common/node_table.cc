@@ -57,7 +57,7 @@ bool NodeTable::has_peers() const {
 std::vector<const Node*> NodeTable::shard_peers(const Node& primary) const {
   std::vector<const Node*> peers;
   for (const Node* n : order_) {
-    // For a replica, compare its primary's shard ID: the replica may still follow a former primary of this shard.
+    // A replica counts as part of its primary's shard. So this also finds replicas that still follow a former primary.
     const Node& head = primary_or_self(*n);
     const bool same_shard = !head.shard_id.is_null() && head.shard_id == primary.shard_id && !n->owns_slots();
     if (n != &primary && (&head == &primary || same_shard)) peers.push_back(n);
@@ -143,7 +143,8 @@ void NodeTable::set_primary_of(const Node& replica, const Node* primary) {
 void NodeTable::make_primary(const Node& node) {
   if (node.is_primary()) return;
   if (node.primary != nullptr) {
-    // If either node's shard ID is unknown, copy the other's. We may not have heard from one of them since we started.
+    // The promoted node and its old primary share a shard. If we know the shard ID of only one, copy it to the other.
+    // We may not have heard from both since we started.
     if (node.shard_id.is_null()) set_shard_id(node, node.primary->shard_id);
     if (node.primary->shard_id.is_null()) set_shard_id(*node.primary, node.shard_id);
     set_primary_of(node, nullptr);

@@ -35,7 +35,7 @@ class NodeTable {
   // Returns the minimum pause between two runs of a task that visits all nodes, such as building a view.
   Micros pace() const { return Micros(500) * static_cast<int64_t>(size()); }
 
-  // Returns the primary's replicas, and the former primaries of its shard that do not follow it yet.
+  // Returns the other nodes of the primary's shard: its replicas, and any former primaries with their replicas.
   std::vector<const Node*> shard_peers(const Node& primary) const;
   bool is_shard_peer(const Node& node) const;
   // Returns the slot owner that has taken the primary's place, or null.
@@ -53,7 +53,7 @@ class NodeTable {
   }
   // --- health, for the `FailureDetector` class ---
   void set_health(const Node& node, Health health) { change_flags(node, kUnreachable, std::to_underlying(health)); }
-  // Drops the history that the node last sent. Called when another process has taken over the node's ID.
+  // Drops the timeline history that the node last sent. Called when another process has taken over the node's ID.
   void forget_history(const Node& node) { edit(node).told = {}; }
 
   // True if a node was added or renamed since nodes.conf was last saved.

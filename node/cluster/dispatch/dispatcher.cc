@@ -69,8 +69,8 @@ void Dispatcher::reconfigure(Config& config, const Config& next) {
   nodes_->touch_all();
   membership_->announce_self();
   if (!has_moved) return;
-  // Ping all peers now, since a peer learns our new address only from a PING. Otherwise judges could probe the old
-  // port, find it closed, and have this primary replaced.
+  // This node's address has changed. Ping all peers now, since they learn the new address only from a PING. Otherwise
+  // they could probe the old client port, find it closed, and have this node replaced as primary.
   for (const Node* n : *nodes_) {
     if (n->is_peer()) gossip_->push_news(*n);
   }
@@ -144,7 +144,8 @@ void Dispatcher::on_event(const ReplicationStatus& e) {
   manual_failover_->on_event(e);
 }
 
-// A replica that drops its data cancels its election: any votes still in transit were given for the dropped data.
+// If this replica is a candidate, dropping its data cancels the election. Votes that are still in transit were given to
+// a replica that had the data.
 void Dispatcher::on_event(const DataDropped& e) {
   if (self_->is_primary()) return;
   copy_->on_event(e);

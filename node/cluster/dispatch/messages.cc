@@ -63,12 +63,12 @@ void Dispatcher::on_heartbeat(const MessageReceived& e) {
   const Node* sender = find_peer(h.sender);
   const bool is_first_answer = sender != nullptr && !failures_->has_answered(*sender) && h.type == kPong;
   if (sender != nullptr) on_heartbeat_of_peer(*sender, e);
-  // Accept a stranger's gossip only in a MEET, since an administrator ordered that MEET. Gossip is handled after the
-  // extensions, so that we do not add back a node that the sender has forgotten.
+  // Accept gossip from an unknown node only in a MEET, since an administrator ordered that MEET. The call above has
+  // already applied the sender's list of forgotten nodes, so the gossip cannot add one of those back.
   if (sender != nullptr || h.type == kMeet) on_entries(sender, body.gossip);
   if (sender != nullptr) gossip_->on_heartbeat(*sender, *e.message);
-  // Ping our primary again after its first answer, since our first PING carried no timeline history. A restarted
-  // primary must know our history before we sync from it.
+  // After our primary's first answer, ping it again at once to send it our timeline history. Our first PING lacked the
+  // history, and a restarted primary must know it before we sync from that primary.
   if (is_first_answer && sender == self_->primary && sender->version.knows_histories()) gossip_->send_ping(*sender);
   if (h.type == kPong) return;
   if (sender != nullptr || h.type == kMeet) return gossip_->send_pong(e.link, sender, body);
@@ -92,8 +92,8 @@ void Dispatcher::on_heartbeat_of_peer(const Node& sender, const MessageReceived&
   if (is_current) {
     roles_->on_heartbeat(sender, h);
     slots_->on_heartbeat(sender, h);
-    // The sender is not a candidate, so its elections up to this epoch are over. If the sender won one, we have just
-    // learned that from the slots in this heartbeat.
+    // If the sender is not a candidate now, its elections up to this epoch are over, so votes for it need no longer be
+    // tracked. No victory is missed: the calls above have just applied the slots that the sender announces.
     if (!h.own || !h.own->stands) {
       acceptor_->close_votes(sender.id, h.current_epoch);
       moves_->close_votes(sender.id, h.current_epoch);
@@ -167,8 +167,8 @@ void Dispatcher::on_body(const Node& sender, const bus::Message& m) {
   }
 }
 
-// Applies the sender's ledger (the owners, claims and votes that it knows) before the message itself, so that each
-// protocol decides with the sender's knowledge too.
+// Each claim message carries the slot owners, claims and votes that its sender knows (the *ledger*). Applies those
+// first, so that the message itself is handled with that knowledge.
 void Dispatcher::on_claim_message(const Node& sender, const bus::Message& m) {
   using enum bus::ClaimBody::Step;
   const auto& body = std::get<bus::ClaimBody>(m.body);

@@ -1,7 +1,8 @@
 // Keeps track of each peer's messages and answers.
 //
-// The first node to notice that a primary's answer is late tells the judges. They all ping the primary at once, so
-// their timeouts expire together. A peer that sends messages but answers no PING is suspected too.
+// The first node to notice that a primary's answer is late tells the judges (the nodes whose suspicions count). They
+// all ping the primary at once, so their timeouts expire together. A peer that sends messages but answers no PING is
+// suspected too.
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
@@ -13,7 +14,7 @@ namespace {
 // An answer is late after 1/20 of the node timeout or four round trips, whichever is longer.
 constexpr int kLateShare = 20;
 constexpr int kLateRoundTrips = 4;
-// When another node reports a late answer, a judge counts at most 1/8 of the node timeout as already waited.
+// A node that is told of a late answer backdates its own wait by the reported delay, up to 1/8 of the node timeout.
 constexpr int kBelievedShare = 8;
 constexpr Millis kClockSlack{500};  // as in Redis
 constexpr Millis kStaleBurst{100};
@@ -31,13 +32,14 @@ void FailureDetector::note_ping(const Node& peer) {
   await_answer(peer);
 }
 
-// Restarts the wait for an answer with the new link's first PING, unless the wait began before the attempt to connect.
+// Called when a link opens. If we have waited only for this connection, ends the wait, so that the first PING gets a
+// full timeout. A wait that began before the attempt to connect goes on.
 void FailureDetector::on_link_open(const Node& peer, Instant attempt_began) {
   if (awaited_since(peer) >= attempt_began) peers_[peer].awaited_since.reset();
 }
 
-// Called when this node starts watching the peer again. Assume that the peer served until now, since we cannot know
-// otherwise.
+// Called when this node resumes its regular PINGs to the peer. If the peer has served as a primary, assume that it did
+// so until now. We were not watching, so we cannot rule that out.
 void FailureDetector::note_watched(const Node& peer) {
   if (served_at(peer)) peers_[peer].served_at = now();
 }
@@ -48,18 +50,19 @@ void FailureDetector::note_serving(const Node& primary) {
   // delivers old messages, even from a dead sender. A live primary soon sends more.
   if (peer.heard_at != Instant{} && now() - peer.heard_at > 2 * config_.node_timeout) {
     peer.stale_until = now() + kStaleBurst;
-    if (!peer.served_at) peer.served_at = peer.heard_at;  // It was elected at some time during the silence.
+    // If we never heard this primary serve, it was elected during the silence. Assume the earliest possible time.
+    if (!peer.served_at) peer.served_at = peer.heard_at;
   }
   if (now() < peer.stale_until) return;
-  // If this process has just resumed, date the message at the start of the suspension: it may have waited in the socket
-  // since then.
+  // If this process has just resumed from a suspension, the message may have waited in the socket all that time. So
+  // assume that it arrived when the suspension began.
   peer.served_at = has_just_resumed() ? suspended_at_ : now();
 }
 
 bool FailureDetector::has_served_within(const Node& primary, const Node& replica, Micros time) const {
   if (served_at(primary)) return now() - *served_at(primary) < time;
-  // We have not heard the primary serve since we started. If nodes.conf listed the replica as failed, assume that the
-  // primary served without that replica until our start.
+  // The primary has not said that it serves since this process started. If nodes.conf listed the replica as failed, the
+  // primary may have served without it. Assume that the primary did so until this process started.
   return peers_[replica].failed_before_start && now() - *step_->started < time;
 }
 
@@ -98,8 +101,8 @@ void FailureDetector::on_sign_of_life(const Node& sender) {
   peers_[sender].only_sends_since.reset();
 }
 
-// Pings the peer unless we already await its answer, and backdates the wait by up to `delay`. The timeout still starts
-// no earlier than the peer's last message to this node.
+// Called when some node's answer is `delay` late. Pings the peer, unless a PING is already unanswered, and backdates
+// the wait by up to `delay`. Even so, the timeout never counts from before the peer's last message to this node.
 void FailureDetector::ask_now(const Node& peer, Micros delay) {
   if (!peer.is_peer() || !links_->is_open(peer)) return;
   if (!awaited_since(peer)) gossip_->send_ping(peer);
@@ -121,8 +124,8 @@ void FailureDetector::spread_late_answer(const Node& peer) {
   const auto delay = std::chrono::floor<Millis>(now() - silent_since(peer));
   const bool is_of_shard = are_of_one_shard(*self_, peer);
   const bool tells = is_slot_owner(peer) && spreads_news_of(peer);
-  // A slot owner also pings the judges, since it may itself be the node that is cut off. It must notice that as early
-  // as the voters do.
+  // If this node owns slots, it also pings all judges. The answer may be late because this node itself is cut off, and
+  // then it must find that out as early as the voters do.
   const bool asks = is_slot_owner(*self_) && (!gossip_->is_flat() || voters_->is_voter(peer) || is_of_shard);
   for (const Node* judge : *nodes_) {
     if (judge == &peer || !voters_->is_judge(*judge)) continue;
@@ -140,15 +143,16 @@ void FailureDetector::on_ping(const Node& sender, LinkId link) {
   check_only_sends(sender, link);
 }
 
-// Checks on other messages too whether the peer sends without answering, since its next PING may be seconds away.
+// Called for a message other than a heartbeat. Runs the check for a peer that sends but never answers. PINGs trigger
+// that check too, but the peer's next PING may be seconds away.
 void FailureDetector::on_other_message(const Node& sender, LinkId link) {
   const Peer& peer = peers_[sender];
   if (peer.awaited_since && now() - std::max(*peer.awaited_since, peer.asked_us_at) > timeout() / 4)
     check_only_sends(sender, link);
 }
 
-// Handles a peer that sends messages but does not answer our PINGs. Warns the peer after one timeout and suspects it
-// after two, so that it stops serving before it can be replaced.
+// Handles a peer that sends messages but does not answer our PINGs. After one timeout we warn the peer, and after two
+// we suspect it. The warning comes first so that a primary stops serving before it can be replaced.
 void FailureDetector::check_only_sends(const Node& sender, LinkId link) {
   Peer& peer = peers_[sender];
   const bool has_paused = now() - std::exchange(peer.asked_us_at, now()) > timeout();
@@ -173,7 +177,7 @@ void FailureDetector::visit(const Node& peer) {
 Instant FailureDetector::plan_next_visit(const Node& peer) {
   Instant at = answer_late_at(peer);
   if (timeout() != config_.node_timeout)
-    at = std::min<Instant>(at, now() + config_.node_timeout / 2);  // Look again soon: the timeout may shrink.
+    at = std::min<Instant>(at, now() + config_.node_timeout / 2);  // The timeout may shrink again, so visit soon.
   if (!awaited_since(peer) || is_openly_suspected(peer) || peer.has(bus::kFlagFail | bus::kFlagHandshake)) return at;
   const Instant timeout_at = just_after(silent_since(peer) + timeout_for(peer));
   if (now() < timeout_at - kTickPeriod) return std::min<Instant>(at, timeout_at - kTickPeriod);

@@ -38,7 +38,7 @@ class FailureDetector : Context {
   std::optional<Instant> answered_at(const Node& peer) const { return peers_[peer].answered_at; }
   // True if the peer has answered a PING since this process started.
   bool has_answered(const Node& peer) const { return peers_[peer].has_answered; }
-  // True if the peer has warned us that its PINGs get no answer. Such a peer may vote to replace this node.
+  // True if the peer has warned us that we do not answer its PINGs. Such a peer may vote to replace us.
   bool lacks_our_answer(const Node& peer) const { return peers_[peer].lacks_our_answer; }
   // Returns when the primary last said that it serves.
   std::optional<Instant> served_at(const Node& primary) const { return peers_[primary].served_at; }
@@ -80,7 +80,7 @@ class FailureDetector : Context {
   Millis timeout() const;
   // Returns how long the peer may be silent before this node treats it as unreachable. Never more than timeout().
   Millis timeout_for(const Node& peer) const;
-  // Returns for how long a judge tries to connect to a client port.
+  // Returns how long a probe of a node's client port may take to connect.
   Millis probe_timeout() const;
   // Returns the time after which an unanswered request to the voters is repeated.
   Micros repeat_period(Millis shortest) const;
@@ -116,13 +116,13 @@ class FailureDetector : Context {
     std::optional<Instant> awaited_since;
     std::optional<Instant> answered_at;
     bool has_answered = false;
-    bool is_known_late = false;  // the answer that we await has already been reported as late
+    bool is_known_late = false;  // true if the awaited answer has already been reported as late
     bool lacks_our_answer = false;
 
-    Instant asked_us_at{};                    // the peer's last PING, or a message that we counted as one
-    std::optional<Instant> only_sends_since;  // the peer's first PING while we await its answer
+    Instant asked_us_at{};                    // when check_only_sends() last ran, usually for a PING from the peer
+    std::optional<Instant> only_sends_since;  // since when the peer has sent PINGs without answering ours
     std::optional<Instant> served_at;
-    Instant stale_until{};  // the peer's messages that arrive before this time may be old ones
+    Instant stale_until{};  // until then, the peer's messages may be old ones that a partition has delayed
   };
 
   void set_state(const Node& peer, State state);

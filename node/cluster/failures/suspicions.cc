@@ -39,13 +39,14 @@ void FailureDetector::start() {
   }
 }
 
-// True if this node tells others when the peer fails. On the flat bus only the judges and the peer's shard do so,
-// because all nodes notice a killed process at the same time.
+// True if this node tells others when the peer fails. All nodes notice a killed process at the same time, and would
+// flood a large cluster with that news. So on the flat bus, only the judges and the peer's shard send it.
 bool FailureDetector::spreads_news_of(const Node& peer) const {
   return !gossip_->is_flat() || voters_->is_judge(*self_) || are_of_one_shard(*self_, peer);
 }
 
-// Sends a new suspicion to the suspect's replicas and the judges, so that a failover need not wait for a heartbeat.
+// Reports a new suspicion at once to the suspect's replicas and to the judges (the nodes whose suspicions count). So a
+// failover need not wait for the next regular heartbeat.
 void FailureDetector::push_suspicion(const Node& suspect) {
   if (!spreads_news_of(suspect)) return;
   for (const Node* replica : suspect.replicas) {
@@ -69,8 +70,8 @@ void FailureDetector::suspect(const Node& peer, std::string_view why) {
   fail_if_agreed(peer);
 }
 
-// Suspects a Guccho peer without waiting for the timeout. Skips a peer that has not answered since this process
-// started, because that peer may still be starting.
+// Called on direct evidence that the peer is dead, such as a refused connection. Suspects a Guccho peer at once. Skips
+// a peer that has not answered since this process started, because that peer may still be starting.
 void FailureDetector::on_evidence_of_death(const Node& peer, std::string_view evidence) {
   if (peer.is_guccho() && has_answered(peer) && !peer.in_handshake()) suspect(peer, evidence);
 }
@@ -80,8 +81,8 @@ void FailureDetector::detect_silence(const Node& peer) {
   const Micros silence = now() - silent_since(peer);
   if (silence > timeout()) return suspect(peer, "no answer within the node timeout");
   if (silence <= timeout_for(peer) || peer.has(kUnreachable)) return;
-  // Suspect the peer early, so that a cut-off primary stops serving in time. Tell no other node yet: the peer may only
-  // be slow.
+  // This node owns slots and may be cut off from this voter. Suspect the voter now, so that this node stops serving in
+  // time. Tell no other node until the full timeout has passed: the voter may only be slow.
   set_state(peer, Suspected{.is_private = true});
   step_->changed(Urgency::kTick);
 }

@@ -9,8 +9,8 @@ namespace {
 constexpr Millis kMaxTimeout{15'000};  // the default node timeout of Redis
 constexpr int kRoundTripsAwaited = 16;
 constexpr int kRoundTripsPerRepeat = 8;
-constexpr Millis kMinProbeTimeout{1200};  // The kernel repeats a lost SYN after a second.
-constexpr Millis kMinSuspension{200};     // Ticks come every 100 ms.
+constexpr Millis kMinProbeTimeout{1200};  // long enough for the kernel to resend a lost SYN, after 1 s
+constexpr Millis kMinSuspension{200};     // a shorter gap between steps is normal: ticks are 100 ms apart
 
 }  // namespace
 
@@ -22,8 +22,8 @@ Millis FailureDetector::timeout() const {
   return std::clamp(std::chrono::ceil<Millis>(kRoundTripsAwaited * round_trip_), config_.node_timeout, kMaxTimeout);
 }
 
-// A slot owner gives voters only the node timeout, even under overload. If the owner is cut off, it must stop serving
-// before the voters can replace it.
+// If this node owns slots, it waits only the plain node timeout for a voter, even under overload. It may be cut off,
+// and must then stop serving before the voters can replace it.
 Millis FailureDetector::timeout_for(const Node& peer) const {
   const bool guards_writes = !gossip_->is_forming() && is_slot_owner(*self_) && voters_->is_voter(peer);
   return guards_writes ? config_.node_timeout : timeout();
@@ -33,16 +33,16 @@ Millis FailureDetector::probe_timeout() const {
   return std::max(config_.node_timeout, kMinProbeTimeout);
 }
 
-// On the flat bus, the period grows with the mean round trip. Repeating requests before their answers can arrive would
-// keep the voters overloaded.
+// On the flat bus, the period grows with the mean round trip. Slow answers mean that the voters are overloaded, and
+// repeating a request before its answer can arrive would add to their load.
 Micros FailureDetector::repeat_period(Millis shortest) const {
   if (!gossip_->is_flat()) return shortest;
   return std::max<Micros>(shortest, std::min<Micros>(kRoundTripsPerRepeat * round_trip_, timeout()));
 }
 
-// After a suspension of this process, do not count the gap as silence of the peers: their messages waited in our
-// sockets. Also stop gossiping and counting our earlier suspicions. Together with old reports in the sockets, those
-// suspicions could mark a recovered peer as failed.
+// A long gap between two steps means that this process was suspended. The gap does not count as silence of the peers,
+// since their messages waited in our sockets. Our earlier suspicions become private: they are neither gossiped nor
+// counted. Otherwise they could combine with old reports in the sockets, and mark a recovered peer as failed.
 void FailureDetector::begin_step() {
   const Micros gap = now() - std::exchange(last_step_, now()).value_or(now());
   if (gap <= std::max(kMinSuspension, config_.node_timeout / 2)) return;

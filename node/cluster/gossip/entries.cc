@@ -10,16 +10,16 @@ namespace {
 // As in Redis, a heartbeat names a tenth of the nodes, and at least three.
 constexpr size_t kMinEntries = 3;
 constexpr size_t kEntryShare = 10;
-// The most *questions* that one function adds to a heartbeat. A question is an entry about an unreachable node: the
-// receiver's PONG answers with what the receiver knows of that node.
+// A *question* is a gossip entry about an unreachable node. The receiver replies in its PONG with what it knows of that
+// node. This constant limits the questions that add_suspects() and add_questions() each add to a heartbeat.
 constexpr size_t kMaxQuestions = 16;
 
 }  // namespace
 
 bool Gossip::is_worth_an_entry(const Node& node) const {
   if (!node.is_peer()) return false;
-  // Gossip about a node without an address (a stranger has taken it) only if the node is a failed slot owner. A peer
-  // that has missed the FAIL message still needs the failure reports.
+  // A node loses its address when another node answers there. Gossip about such a node only if it is a failed slot
+  // owner, because a peer that has missed the FAIL message still needs our failure report.
   if (node.has(bus::kFlagNoAddr)) return node.failed() && node.owns_slots();
   return links_->has_link(node) || node.owns_slots();
 }
@@ -40,9 +40,9 @@ void Gossip::add_entry(const Node& node, Entries& entries) {
                      .plain_port = node.address.other_port});
 }
 
-// Adds the nodes that this node suspects. On the flat bus, a receiver gets only the suspects in its own shard, unless
-// it is a judge. A judge gets all suspects from another judge. From other senders it also gets the suspects in the
-// sender's shard, and up to kMaxQuestions more.
+// Adds the nodes that this node suspects. On the flat bus, most receivers get only the suspects in their own shard. A
+// judge (a node whose suspicion counts) gets more: all suspects if this node is a judge too, and otherwise those in
+// this node's shard and up to kMaxQuestions others.
 void Gossip::add_suspects(const Node* to, Entries& entries) {
   if (failures_->suspects() == 0) return;
   size_t questions = 0;
@@ -70,7 +70,7 @@ Gossip::Entries Gossip::choose_entries(const Node* to) {
   return entries;
 }
 
-// Adds a few slot owners to a MEET. From them, the receiver can tell whether we already belong to its cluster.
+// Adds a few slot owners to a MEET. If the receiver knows one of them, it can tell that we belong to the same cluster.
 void Gossip::add_slot_owners(Entries& entries) {
   const size_t limit = entries.size() + kMinEntries;
   for (const Node* n : *nodes_) {
@@ -78,16 +78,16 @@ void Gossip::add_slot_owners(Entries& entries) {
   }
 }
 
-// Adds our entry for each node that the PING calls unreachable. The entry gives the PING's sender either our failure
-// report (which counts if we are a judge) or the address at which we reach that node.
+// Answers a PING that calls some nodes unreachable, by adding our own entry for each of them. If we cannot reach the
+// node either, the entry is our failure report. Otherwise it gives the address at which we reach the node.
 void Gossip::add_answers(const bus::PingBody& ping, Entries& entries) {
   for (const bus::Gossip& entry : ping.gossip) {
     if (const Node* n = (entry.flags & kUnreachable) != 0 ? nodes_->find(entry.id) : nullptr) add_entry(*n, entries);
   }
 }
 
-// Adds some failed nodes, so that the receiver answers with their addresses. A failed node may be running at a new
-// address, and may not know our address either.
+// Adds some failed nodes to a PING, so that the receiver replies with the addresses that it has for them. Such a node
+// may be running again at a new address, and be unable to contact us because ours has changed too.
 void Gossip::add_questions(Entries& entries) {
   if (!is_flat_) return;
   const size_t limit = entries.size() + kMaxQuestions;

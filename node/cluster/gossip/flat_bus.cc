@@ -37,8 +37,8 @@ class Digest {
   uint64_t value_ = 0xcbf29ce484222325ULL;
 };
 
-// Hashes the facts about the node that every peer knows after hearing from it. For a failed node, hashes only the ID,
-// since a peer that lacks the facts cannot ask that node.
+// Hashes the node's role and related facts, which all peers should agree on. For a failed node, hashes only the ID: a
+// peer that has missed those facts can no longer get them from the node.
 Digest digest_of_state(const Node& node, ReplOffset offset) {
   Digest digest(node);
   if (node.failed()) return digest;
@@ -59,7 +59,8 @@ bool Gossip::is_near(const Node& peer) const {
 
 bool Gossip::must_watch(const Node& peer) const {
   if (!is_flat_ || !is_quiet_ || is_near(peer)) return true;
-  // Watch a peer that is unreachable or may not know this node yet. A peer sends digests only once it knows this node.
+  // Watch a peer that is unreachable, or that may not know this node yet. The latter includes a peer that has sent no
+  // digests, since a node sends them to each peer that it knows.
   if (!peers_[peer].digests || membership_->may_not_know_us(peer) || peer.has(kUnreachable)) return true;
   return peer.is_primary() && self_->is_primary() && peer.config_epoch == self_->config_epoch;
 }
@@ -68,15 +69,15 @@ void Gossip::update_watch(const Node& peer) {
   if (!std::exchange(peers_[peer].is_watched, must_watch(peer)) && is_watched(peer)) failures_->note_watched(peer);
 }
 
-// Returns when the next PING to the peer is due. Between a voter and a non-voter of another shard, any message from the
-// peer postpones the PING, since the message carries the peer's news. Each side still pings at least every two
-// timeouts, to test its own link.
+// Returns when the next PING to the peer is due: normally half a timeout after its last answer. On the flat bus, a
+// voter and a non-voter of different shards save PINGs: any message from the peer postpones ours, since it already
+// carries the peer's news. Each side still pings at least every two timeouts, to test its own link.
 Instant Gossip::ping_due_after(const Node& peer, Instant answered_at) const {
   const Millis half = failures_->timeout_for(peer) / 2;
   const bool shares_exchange = is_flat_ && is_quiet_ && !peer.has(kUnreachable) &&
                                voters_->is_voter(*self_) != voters_->is_voter(peer) && !are_of_one_shard(*self_, peer);
   if (!shares_exchange) return answered_at + half;
-  // The voter waits longer, so that the two PINGs do not cross.
+  // The non-voter pings a little earlier than the voter would, so that the two do not ping each other at once.
   const Millis silence = voters_->is_voter(peer) ? half * 4 / 5 : half;
   return std::min(std::max(answered_at, failures_->heard_at(peer)) + silence, answered_at + 2 * failures_->timeout());
 }
@@ -104,18 +105,20 @@ void Gossip::update_digests() {
   if (was_flat && (!is_flat_ || step_->changes.urgency() > Urgency::kRefresh)) nodes_->touch_all();
 }
 
-// True if this node must watch all peers, because some task may depend on nodes outside the voters and this shard.
+// True if this node is busy with a task that may depend on any peer, such as a slot move. It must then watch all peers,
+// and not only the voters and its own shard.
 bool Gossip::has_unusual_work() const {
   const bool lacks_voters = slots_->assigned() == kSlotCount && voters_->no_automatic_failover();
   const bool doubts_voters =
       voters_->is_unsure() || lacks_voters || voters_->yields_to_rival() || !acceptor_->votes().empty();
-  // Count only a slot that stays unclaimed for a whole timeout. Every move leaves slots unclaimed for a moment.
+  // Look for a slot that its owner has stopped announcing. Each slot move causes that for a moment, so the slot counts
+  // only after a whole timeout.
   const bool misses_owner = slots_->has_unclaimed_for(failures_->timeout());
   return moves_->is_busy() || doubts_voters || !copy_->is_loaded() || recovery_->is_awaiting_takeover() ||
          misses_owner || !leftovers_->spare().empty();
 }
 
-// Pings all nodes that are not watched, since this node does not know whose news it has missed.
+// Called when this node may have missed news. It does not know whose, so it pings all nodes that it does not watch.
 void Gossip::sweep() {
   if (now() < next_sweep_) return;
   next_sweep_ =
@@ -126,8 +129,9 @@ void Gossip::sweep() {
   }
 }
 
-// Pings all unwatched nodes if the voter's state digest has differed from ours for too long. A short difference is
-// normal: news needs time to reach both nodes and to enter their next views.
+// Compares our digest of the cluster state with the voter's. If they have differed for too long, we may have missed
+// news, so we ping all unwatched nodes. A short difference is normal: news needs time to reach both nodes and to enter
+// their next views.
 void Gossip::compare_state(const Node& voter) {
   Peer& peer = peers_[voter];
   if (!peer.digests || peer.digests->state == digests_.state) return peer.differs_since.reset();
@@ -142,8 +146,8 @@ bool Gossip::has_formed() const {
          std::ranges::all_of(*nodes_, has_role);
 }
 
-// Decides whether a very large cluster is still forming. Such a cluster gets longer timeouts because it is overloaded:
-// each node connects to all others and tells them each change, and all primaries vote.
+// Decides whether a very large cluster is still forming. It gets longer timeouts during that time, because forming
+// overloads it: each node connects to all others and tells them of each change, and all primaries still vote.
 void Gossip::review_forming() {
   if (is_very_large() && slots_->assigned() == 0) {
     forming_until_ = now() + kMaxFormingTime;
@@ -167,8 +171,8 @@ void Gossip::on_heartbeat(const Node& sender, const bus::Message& m) {
   if (!is_flat_) return;
   if (told) membership_->on_digests(sender);
   links_->end_pause(sender);
-  // Ping an unwatched sender back if we have not tested our link to it lately. The sender may be pinging because it
-  // doubts its own link, and then ours may be broken too.
+  // If a peer that we do not ping regularly pings us, ping it back, unless we did so lately. The peer may suspect that
+  // its link to us is broken, and then our link to it may be broken too.
   const bool is_untested =
       !failures_->awaited_since(sender) && now() - failures_->last_ping_at(sender) > failures_->timeout();
   if (m.header.type == bus::MessageType::kPing && !is_watched(sender) && is_untested) send_ping(sender);

@@ -46,7 +46,7 @@ class Gossip : Context {
   void send_pong(LinkId link, const Node* to, const bus::PingBody& ping);
   // Sends a heartbeat that names no other node.
   void send_greeting(LinkId link, bus::MessageType type, const Node* to);
-  // Tells a node that this node forgets it, and closes the link.
+  // Tells `to` that this node is forgetting it, and closes the link.
   void send_farewell(const Node& to);
   // Tells all peers of this node's new role, epoch or slots.
   void broadcast_pong();
@@ -89,7 +89,7 @@ class Gossip : Context {
 
   PerNode<Peer> peers_;
   bool is_flat_ = false;
-  bool is_quiet_ = false;  // true while has_unusual_work() is false, as of the last tick
+  bool is_quiet_ = false;  // true if has_unusual_work() was false at the last tick
   std::optional<Instant> forming_until_;
   bus::Digests digests_;
   uint64_t announced_facts_ = 0;

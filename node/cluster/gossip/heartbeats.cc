@@ -24,7 +24,8 @@ bus::Extensions Gossip::extensions_for(const Node* to) const {
   bus::Extensions x;
   if (to == nullptr) return x;
   const Announce& a = config_.announce;
-  // A peer with a host name in nodes.conf understands extensions too: it sent one before this node restarted.
+  // Host names arrive in an extension, so a peer whose host name we know understands extensions. This test works even
+  // right after a restart, because nodes.conf keeps the name.
   if ((to->takes_extensions || to->is_guccho() || !to->hostname.empty()) && !a.hostname.empty())
     x.hostname = a.hostname;
   if (to->takes_shard_id || to->is_guccho() || to->version.is_valkey()) {
@@ -82,8 +83,8 @@ void Gossip::send_greeting(LinkId link, bus::MessageType type, const Node* to) {
   send_heartbeat(link, type, to, {});
 }
 
-// Tells a node that we are forgetting it. The node has no other way to learn that its subscribers will get no more
-// messages from this node.
+// Tells `to` that this node is forgetting it. Pub/sub messages then stop passing between the two nodes, and `to` has no
+// other way to learn that.
 void Gossip::send_farewell(const Node& to) {
   if (!to.is_guccho() || !links_->is_open(to) || to.in_handshake()) return;
   bus::Extensions x = extensions_for(&to);
@@ -129,7 +130,7 @@ void Gossip::ping_at_random() {
                  {std::move(entries), extensions_for(oldest)});
 }
 
-// Returns when the peer gets its next PING. An unanswered PING is repeated, since its link may have been replaced.
+// Returns when the peer gets its next PING. An unanswered PING is repeated, since it may have been lost with its link.
 Instant Gossip::next_visit(const Node& peer) const {
   if (!links_->is_open(peer)) return Instant::max();
   if (failures_->awaited_since(peer)) return just_after(failures_->last_ping_at(peer) + failures_->timeout() / 2);

@@ -1,4 +1,4 @@
-// The payload is the node's ID, a space, and the delay in milliseconds.
+// A health note's payload is the ID of the node that it is about, a space, and the delay in milliseconds.
 #include "node/cluster/links/health_note.h"
 
 #include <fmt/core.h>

@@ -9,16 +9,17 @@
 namespace guccho::cluster {
 
 struct HealthNote {
-  // These numbers are part of the wire format. Each comment begins with the note's receiver.
+  // These numbers are part of the wire format. Each comment begins with the note's receiver. The *judges* are the nodes
+  // that decide whether a peer has failed, usually the voters.
   enum class Kind : uint8_t {
     kLateAnswer = 1,      // to judges: the sender has waited `delay` for an answer from `about`
-    kNoAnswer = 2,        // to `about`: the sender gets your PINGs, but no answers to its own
-    kStalls = 3,          // to replicas: their primary `about` cannot serve for most of the time
-    kPortFails = 4,       // to replicas: the sender's router cannot connect to their primary `about`
-    kProbePorts = 5,      // to judges: try the client ports of the sender and of the primary `about`
-    kPortClosed = 6,      // to the node that asked for probes: your port is open, but `about`'s is not
+    kNoAnswer = 2,        // to `about`: the sender gets your PINGs, but you do not answer the sender's PINGs
+    kStalls = 3,          // to the replicas of `about`: your primary stalls so often that it mostly cannot serve
+    kPortFails = 4,       // to the replicas of `about`: the sender cannot connect to your primary's client port
+    kProbePorts = 5,      // to judges: probe the client ports of the sender and of the primary `about`
+    kPortClosed = 6,      // to the replica that asked for probes: your client port is open, your primary's is not
     kPortOpen = 7,        // to a primary that asked for a probe of its own port: the port is open
-    kDuplicateWrote = 8,  // to `about`: `delay` ago, another process with your ID had writes that you lack
+    kDuplicateWrote = 8,  // to `about`: another process with your ID, last heard `delay` ago, had writes you lack
   };
   Kind kind = Kind::kLateAnswer;
   NodeId about;

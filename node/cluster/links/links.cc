@@ -13,8 +13,8 @@ namespace {
 
 constexpr Millis kMinReconnectPause{100};  // as in Redis
 constexpr Millis kMaxReconnectPause{1000};
-// For a failed node that is not near (Gossip::is_near), the longest reconnect pause is this much per cluster member.
-// This limits the total rate of attempts in a large cluster.
+// In a large cluster, the pause between attempts to connect to a failed node may grow to this much per member. That
+// limits the total rate of attempts. It applies only to nodes for which Gossip::is_near() is false.
 constexpr Millis kPausePerMember{10};
 constexpr Millis kMinHostnamePeriod{1000};
 

@@ -41,8 +41,8 @@ class Links : Context {
   void reconnect(const Node& node);
   // Cuts a long reconnect pause short, so that the next tick connects. Called when a heartbeat arrives from the node.
   void end_pause(const Node& node);
-  // Treats the open link as new, so that it is not replaced as stuck. Called when the node says that it is waiting for
-  // its disk: a new link would not bring its answer sooner.
+  // Called when the node says that it is waiting for its disk. Resets the link's age, so that the link is not replaced
+  // as stuck: a new link would not bring the answer sooner.
   void renew(const Node& node);
   // Returns an unused link ID. Connections outside the bus, such as port probes, get their IDs here too.
   LinkId reserve() { return LinkId(next_id_++); }
@@ -59,7 +59,8 @@ class Links : Context {
   void send_message(const Node& to, bus::Message message);
   void send_message(const Node& to, bus::MessageType type, bus::Body body);
   void broadcast(bus::MessageType type, const bus::Body& body);
-  // These three send nothing if the receiver's version is too old. send_claim() also attaches Acceptor::ledger().
+  // These three send nothing if the receiver's version is too old for the message. send_claim() also attaches the slot
+  // owners, claims and votes that this node knows (Acceptor::ledger()).
   void send_claim(const Node& to, bus::ClaimBody::Step step, const bus::Claim& claim = {});
   void send_note(const Node& to, const HealthNote& note);
   void send_note(LinkId link, const Node& to, const HealthNote& note);

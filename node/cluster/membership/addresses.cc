@@ -57,8 +57,8 @@ void Membership::on_header(const Node& sender, const bus::Header& h) {
   node.takes_extensions |= (h.message_flags & bus::kMessageExtensions) != 0;
   const PeerVersion version = sender_version(h);
   if (std::exchange(node.version, version) != version) step_->changed(Urgency::kTick);
-  // Keep the peer's previous Guccho header if the new one is incomplete (`meant` is false). A restarted peer omits the
-  // fields about its voter list until it knows that this node is Guccho.
+  // A peer that has just restarted does not know yet that this node runs Guccho. So it leaves the voter fields out of
+  // its Guccho header (`meant` is false). Keep the previous header in that case.
   const bus::OwnHeader own = h.own.value_or(bus::OwnHeader());
   if ((own.meant || !h.own) && std::exchange(node.own, own) != own) step_->changed(Urgency::kTick);
   if (std::exchange(node.offset, h.offset) != h.offset) step_->changed(Urgency::kRefresh);
@@ -76,7 +76,8 @@ void Membership::on_names(const Node& sender, const bus::Extensions& x) {
     step_->changed(Urgency::kTick);
   }
   if (x.shard_id) {
-    // Send our shard ID to a Valkey peer now. Without the ID, Valkey would mistake our failover for a slot move.
+    // When a Valkey peer first tells us its shard ID, send ours at once. Without it, Valkey would mistake a failover in
+    // our shard for a slot move.
     if (!std::exchange(node.takes_shard_id, true) && node.version.is_valkey()) gossip_->send_ping(node);
     if (std::exchange(node.shard_id, *x.shard_id) != *x.shard_id) {
       step_->changed(Urgency::kTick);
@@ -104,8 +105,8 @@ void Membership::on_generation(const Node& sender, const bus::Extensions& x) {
   if (std::exchange(node.generation, *x.generation) != *x.generation) step_->changed(Urgency::kTick);
 }
 
-// Adds a node that a gossip entry names. No handshake is needed, since the entry has the node's ID: a stranger at that
-// address would answer with another ID and be noticed.
+// Adds a node that a gossip entry names. No handshake is needed, since the entry has the node's ID. If another node is
+// at that address, its first answer will show the wrong ID.
 void Membership::learn_node(const bus::Gossip& entry) {
   if ((entry.flags & (bus::kFlagNoAddr | bus::kFlagHandshake)) != 0 || entry.ip.empty() || entry.bus_port == 0) return;
   if (is_banned(entry.id)) return;
@@ -148,8 +149,8 @@ void Membership::update_address(const Node& sender, const MessageReceived& e) {
   }
 }
 
-// Called when a stranger answers at the node's address. Closes the link and, unless we connected by host name, clears
-// the address. Gossip or the node's own PING can supply a new address.
+// Called when a node with another ID answers at `node`'s address. Closes the link. Also clears the address, unless the
+// link was opened by host name. Gossip or a PING from `node` can supply a new address later.
 void Membership::on_stranger_at_address(const Node& node, const NodeId& stranger) {
   step_->log(LogLevel::kDebug,
              fmt::format("At the address of node {}, a PONG came from node {}", node.id.view(), stranger.view()));
@@ -161,7 +162,7 @@ void Membership::on_stranger_at_address(const Node& node, const NodeId& stranger
   nodes_->edit(node).ports_confirmed = false;
   files_->save_later();
   step_->changed(Urgency::kTick);
-  // Suspect the node too. Otherwise peers would keep gossiping its old address.
+  // Also suspect the node, so that it can be marked as failed. Until then, peers gossip its old address as a good one.
   failures_->on_evidence_of_death(node, "another node answers at its address");
 }
 

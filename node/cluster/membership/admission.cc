@@ -1,7 +1,7 @@
 // Decides who may join this node. If two nodes with data joined, the one with the lower epoch would drop its keys.
 //
-// So a lone node with keys takes all slots before its first handshake, and refuses a node that has data too. Two
-// clusters refuse each other if they have no node in common and each has an owner for the same slot.
+// So a node that serves alone and has keys takes all slots before its first handshake, and refuses a node that also has
+// data. Two clusters refuse each other if they have no node in common and each has an owner for the same slot.
 #include <fmt/core.h>
 
 #include "node/cluster/acceptor/acceptor.h"
@@ -12,7 +12,8 @@
 
 namespace guccho::cluster {
 
-// True if this node serves alone. An epoch above 0 rules that out: it records contact with a cluster across restarts.
+// True if this node serves alone, outside any cluster. That requires epoch 0. A higher epoch shows that the node has
+// had contact with a cluster, even if that was before a restart.
 bool Membership::is_lone() const {
   return config_.may_be_lone && !was_member_ && nodes_->size() == 1 && slots_->assigned() == 0 &&
          acceptor_->current_epoch().value == 0;
@@ -39,13 +40,13 @@ bool Membership::may_refuse() const {
   return has_keys_alone() || uses_databases() || config_.acknowledge_replica || slots_->assigned() != 0;
 }
 
-// Returns an error if the sender of `h` must not join. `after_its_meet` means that we already accepted the sender's
-// MEET, and `h` is the sender's answer in the handshake that followed.
+// Returns an error if the sender of `h` must not join. `after_its_meet` is true if the sender began the contact: we
+// have accepted its MEET and pinged it back, and `h` is its answer.
 Status Membership::check_joiner(const bus::Header& h, bool after_its_meet) const {
   const bool has_other_shard = h.primary ? *h.primary != self_->id : h.slots != nullptr && !h.slots->empty();
   const bool knows_owners = h.cluster_ok || h.primary || (h.own && h.own->has_data);
-  // The sender has learned our slots from our answer to its MEET. So knowing a slot owner does not show that the sender
-  // has data.
+  // Normally, a sender that knows a slot owner counts as having data. That does not hold after its MEET: our answer to
+  // the MEET has told it of our slots.
   const bool knows_this_node = after_its_meet && slots_->assigned() != 0;
   const bool has_data = has_other_shard || (knows_owners && !knows_this_node);
   if (has_keys_alone() && !copy_->is_loaded())
@@ -81,7 +82,7 @@ void Membership::take_slots_for_keys() {
   step_->notice("This node holds keys, and takes all slots before it meets another one.");
 }
 
-// True if the sender of `h`, a stranger, and this node know different owners of some slot.
+// True if this node and the unknown sender of `h` disagree on the owner of some slot.
 bool Membership::disputes_slots(const bus::Header& h) const {
   if (h.own && (h.own->disputes_slots || (h.own->knows_all_owners && slots_->assigned() != 0))) return true;
   bool has_owner = false;
@@ -110,8 +111,8 @@ void Membership::report_rival_cluster(std::string_view node) {
                          node));
 }
 
-// Stops serving alone when an unknown node pings this node as a member. This node may be a member that has lost its
-// files, and must not serve its empty data to the cluster's clients.
+// Called for a PING from an unknown node. If the sender takes this node for a member of its cluster, this node stops
+// serving alone. It may really be a member that has lost its files, and must not serve empty data to clients.
 void Membership::on_strangers_ping(const bus::Header& h) {
   if (!is_lone() || (h.own && h.own->in_handshake) || h.sender == last_refused_) return;
   acceptor_->observe_epoch(CurrentEpoch(1));

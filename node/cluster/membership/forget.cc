@@ -41,7 +41,7 @@ void Membership::forget(const Node& node, Micros ban) {
 Answer Membership::handle(const request::Forget& r) {
   using enum Refusal::Kind;
   const Node* node = nodes_->find(r.node);
-  // Succeed if the node is already forgotten. Gossip may get here before a tool that sends FORGET to each node in turn.
+  // Succeed if the node is already forgotten. A tool sends FORGET to each node in turn, and gossip may be faster.
   if (node == nullptr && is_banned(r.node)) return "OK";
   if (node == nullptr) return refuse_unknown(r.node);
   if (node == self_) return refuse(kNamesSelf, "ERR I tried hard but I can't forget myself...");
@@ -56,7 +56,7 @@ Answer Membership::handle(const request::Forget& r) {
   return "OK";
 }
 
-// True if too few judges are reachable to agree on a FAIL.
+// True if no node can be marked as failed, because too few of the nodes that must agree (the judges) are reachable.
 bool Membership::are_judges_too_few() const {
   const auto present = std::ranges::count_if(*nodes_, [&](const Node* n) {
     return (n == self_ || (links_->is_open(*n) && !n->has(kUnreachable))) && voters_->is_judge(*n);
@@ -91,9 +91,10 @@ void Membership::on_forgotten(const Node& sender, const std::vector<bus::Forgott
     }
     if (node == nullptr || node == self_ || node == &sender || node == self_->primary) continue;
     const auto ban = std::min(std::chrono::seconds(entry.ttl_s), kForgetBan);
-    // Keep a node that we met after the FORGET was issued: the administrator's later command wins.
+    // Keep a node that we met after the FORGET was issued: the administrator's later MEET overrides the FORGET.
     if (peers_[*node].met_at >= now() - (kForgetBan - ban) - std::chrono::seconds(1)) continue;
-    if (voters_->is_vote_needed(*node)) continue;  // The next heartbeat lets us try again.
+    // Keep a node whose vote is still needed to change the voter list. The next heartbeat lets us try again.
+    if (voters_->is_vote_needed(*node)) continue;
     forget(*node, ban);
     files_->save_now();
   }

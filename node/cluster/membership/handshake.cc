@@ -17,7 +17,8 @@ bool Membership::disputes_slots_of(const Node& node) const {
   return handshake != nullptr && handshake->is_disputed;
 }
 
-// True if a handshake with this address is under way. Ignores one that expects another node ID, since it will fail.
+// True if a handshake with this address is under way. A handshake that expects an ID other than `expected` does not
+// count, because it will fail.
 bool Membership::has_handshake_with(const Address& address, const NodeId& expected) const {
   return std::ranges::any_of(*nodes_, [&](const Node* n) {
     const auto* handshake = std::get_if<Handshake>(&peers_[*n].state);
@@ -48,8 +49,8 @@ Answer Membership::handle(const request::Meet& r) {
   return "OK";
 }
 
-// Sends the first message on a new link. A node keeps its Meet flag until its PONG arrives, so a MEET that was lost
-// with the previous link is sent again.
+// Sends the first message on a new link. The node's Meet flag stays set until its PONG arrives. So if a MEET was lost
+// with the previous link, this sends it again.
 void Membership::greet(const Node& node) {
   auto* handshake = std::get_if<Handshake>(&peers_[node].state);
   if (handshake != nullptr && handshake->opening != Handshake::Opening::kMeetAtOnce) {
@@ -93,10 +94,11 @@ bool Membership::on_handshake_answer(const Node& node, const MessageReceived& e)
   }
   const Node* known = nodes_->find(h.sender);
   if (known == self_ || !admits(h, !node.has(bus::kFlagMeet))) return give_up();
-  take_slots_for_keys();  // Try again: our data may have been loading when the handshake began.
+  take_slots_for_keys();  // Repeat the call from begin_handshake(): the data may still have been loading then.
   if (handshake.opening == Handshake::Opening::kAskWhoAnswers && node.has(bus::kFlagMeet)) {
     handshake.opening = Handshake::Opening::kIdentified;
-    // Check for a rival cluster only if the peer is an older version. A newer peer checks our MEET's gossip itself.
+    // Refuse a peer that belongs to a separate cluster with the same slots. Only older peers need this check here. A
+    // newer peer runs the same check when it gets our MEET.
     if (!sender_version(h).knows_histories() && is_from_rival_cluster(*e.message)) return give_up();
     handshake.is_disputed = known == nullptr && disputes_slots(h) && !has_node_in_common(*e.message);
     gossip_->send_heartbeat(node, bus::MessageType::kMeet);
@@ -126,8 +128,8 @@ void Membership::complete_handshake(const Node& node, const bus::Header& h) {
   step_->log(LogLevel::kDebug, fmt::format("Handshake with node {} completed.", h.sender.view()));
 }
 
-// Records that the peer lists this node, but only once a handshake timeout has passed since we met. An earlier message
-// may be part of the peer's own handshake, which the peer can still abandon.
+// Called when a message shows that the peer knows this node. Such a message counts only once a handshake timeout has
+// passed since the two met. Until then the peer may still be in its own handshake, and may abandon it.
 void Membership::note_mutual(const Node& peer) {
   if (may_not_know_us(peer) && now() - *peers_[peer].met_at >= handshake_timeout()) peers_[peer].state = Mutual{};
 }

@@ -30,9 +30,9 @@ class Membership : Context {
   bool is_lone() const;
   // Returns true if a peer was told to forget this node.
   bool is_forgotten() const;
-  // True if we have completed the handshake, but the peer may have abandoned its side and so not list this node.
+  // True if this node has completed the handshake, but the peer has not yet shown that it has completed its side.
   bool may_not_know_us(const Node& peer) const { return std::holds_alternative<Met>(peers_[peer].state); }
-  // True if we are in a handshake with `node`, and the two nodes know different owners of some slot.
+  // True if this node is in a handshake with `node`, and the two disagree on the owner of some slot.
   bool disputes_slots_of(const Node& node) const;
   // Returns each forgotten node with the time at which its ban ends. Some bans may have expired already.
   const std::map<NodeId, Instant>& bans() const { return bans_; }
@@ -44,7 +44,7 @@ class Membership : Context {
   // Uses the heartbeat to begin or advance a handshake. Returns false if the other protocols must ignore the heartbeat.
   bool admits_heartbeat(const MessageReceived& e);
   void on_ping(const Node& sender, const MessageReceived& e);
-  // Called when a heartbeat has digests. They show that the sender knows this node, since strangers get none.
+  // Called when a heartbeat carries digests. A node sends those only to nodes that it knows, so the sender knows us.
   void on_digests(const Node& sender);
   void repeat_meet(const Node& node);
   bool has_handshake_expired(const Node& node) const;
@@ -80,8 +80,8 @@ class Membership : Context {
   struct Introduced {};
   // The peer has a random placeholder ID until its PONG tells the real one.
   struct Handshake {
-    // A MEET reveals our cluster to the receiver. So if we may refuse the receiver, we first send an empty PING to
-    // learn who it is.
+    // A MEET reveals our cluster to its receiver. So if we might have to refuse the peer, we first send an empty PING
+    // to learn who it is (kAskWhoAnswers).
     enum class Opening : uint8_t { kMeetAtOnce, kAskWhoAnswers, kIdentified };
     Opening opening = Opening::kMeetAtOnce;
     NodeId expected;  // null if any node may answer
@@ -97,7 +97,7 @@ class Membership : Context {
   struct Peer {
     std::variant<Introduced, Handshake, Met, Mutual> state;
     std::optional<Instant> met_at;
-    Instant forgot_us_until{};  // the peer has banned this node until then, or until its next PING
+    Instant forgot_us_until{};  // the peer has forgotten us and bans us until then; its next PING clears this
   };
 
   Millis handshake_timeout() const { return std::max(config_.node_timeout, Millis(1000)); }
