@@ -32,8 +32,8 @@ void FailureDetector::note_ping(const Node& peer) {
   await_answer(peer);
 }
 
-// Called when a link opens. If we have waited only for this connection, ends the wait, so that the first PING gets a
-// full timeout. A wait that began before the attempt to connect goes on.
+// Called when a link opens. If the wait for the peer's answer began with this attempt to connect, or later, cancels it,
+// so that the first PING gets a full timeout. An older wait goes on.
 void FailureDetector::on_link_open(const Node& peer, Instant attempt_began) {
   if (awaited_since(peer) >= attempt_began) peers_[peer].awaited_since.reset();
 }
@@ -143,8 +143,8 @@ void FailureDetector::on_ping(const Node& sender, LinkId link) {
   check_only_sends(sender, link);
 }
 
-// Called for a message other than a heartbeat. Runs the check for a peer that sends but never answers. PINGs trigger
-// that check too, but the peer's next PING may be seconds away.
+// Called for a message other than a heartbeat. Checks whether the peer keeps sending without answering our PINGs.
+// on_ping() checks this too, but the peer's next PING may be seconds away.
 void FailureDetector::on_other_message(const Node& sender, LinkId link) {
   const Peer& peer = peers_[sender];
   if (peer.awaited_since && now() - std::max(*peer.awaited_since, peer.asked_us_at) > timeout() / 4)

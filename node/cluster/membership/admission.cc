@@ -1,7 +1,9 @@
-// Decides who may join this node. If two nodes with data joined, the one with the lower epoch would drop its keys.
+// Decides who may join this node. Two nodes that both have data must not form a cluster: the one with the lower epoch
+// would drop its keys.
 //
-// So a node that serves alone and has keys takes all slots before its first handshake, and refuses a node that also has
-// data. Two clusters refuse each other if they have no node in common and each has an owner for the same slot.
+// A node that serves alone and has keys protects them in two ways. It takes all slots before its first handshake, and
+// it refuses any node that also has data. Two clusters refuse each other if they have no node in common and each has an
+// owner for the same slot.
 #include <fmt/core.h>
 
 #include "node/cluster/acceptor/acceptor.h"

@@ -65,8 +65,9 @@ bool Voters::may_found_small_list() const {
 }
 
 // Exchanges ledgers (the known slot owners, votes and claims) with each peer, and returns true once all have answered.
-// A peer that still believes in three slot owners could be elected without this node. The request corrects that belief,
-// and the answer tells this node about any election so far.
+// Called before this node founds a small list, so at most two primaries own slots. A peer with outdated information
+// may still count three, and could be elected by their majority, without this node's vote. Our ledger corrects the
+// peer, and its ledger tells us of any election so far.
 bool Voters::collect_promises() {
   bool has_all = true;
   for (const Node* n : *nodes_) {
