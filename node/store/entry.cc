@@ -95,8 +95,10 @@ Entry* Entry::format(void* memory, Type type, uint8_t repr, std::string_view key
   auto* entry = new (memory) Entry;
   const bool wide = needs_wide(key.size(), payload_size);
   entry->store32(0, 0);
-  entry->set_kind(static_cast<uint32_t>(type) | (uint32_t{repr} << kReprShift) | (expiry ? kExpiryBit : 0) |
-                  (wide ? kWideBit : 0));
+  const auto id = static_cast<uint32_t>(type);
+  const uint32_t type_and_repr =
+      id < kTypeMask ? id | (uint32_t{repr} << kReprShift) : kTypeMask | ((id - kTypeMask) << kReprShift);
+  entry->set_kind(type_and_repr | (expiry ? kExpiryBit : 0) | (wide ? kWideBit : 0));
   if (wide) {
     entry->store32(4, static_cast<uint32_t>(key.size()));
   } else {

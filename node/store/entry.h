@@ -3,6 +3,7 @@
 //
 //   bytes 0-2   access clock, 24 bits: seconds (LRU) or minutes and a counter (LFU), as Redis' `lru` field
 //   byte  3     type (3 bits), representation (3 bits), has an expiry (1 bit), wide lengths (1 bit)
+//               A type from 7 on has no representations: its type bits say 7, and the next three bits add to that.
 //   then        narrow: key length u8, payload length u8      (6 bytes of header: 16 + 16 bytes fill 38, a class of 40)
 //               wide:   key length u32, payload length u32    (12 bytes)
 //   then        expiry, i64 milliseconds since 1970, when the bit says so
@@ -13,6 +14,7 @@
 #pragma once
 
 #include <array>
+#include <cassert>
 #include <cstdint>
 #include <cstring>
 #include <optional>
@@ -71,7 +73,10 @@ class Entry {
   Entry(const Entry&) = delete;
   Entry& operator=(const Entry&) = delete;
 
-  Type type() const { return static_cast<Type>(kind() & kTypeMask); }
+  Type type() const {
+    const int first_bits = kind() & kTypeMask;
+    return static_cast<Type>(first_bits != kTypeMask ? first_bits : kTypeMask + repr());
+  }
   Encoding encoding() const;
   std::string_view key() const { return {bytes() + key_offset(), key_size()}; }
 
@@ -107,7 +112,10 @@ class Entry {
   bool is_external() const { return type() != Type::kString || repr() == uint8_t(StringRepr::kRawExternal); }
 
   void set_access(uint32_t clock) { store32(0, (load32(0) & 0xff000000u) | (clock & 0xffffff)); }
-  void set_repr(uint8_t repr) { set_kind((kind() & ~(7u << kReprShift)) | (repr << kReprShift)); }
+  void set_repr(uint8_t repr) {
+    assert((kind() & kTypeMask) != kTypeMask || repr == this->repr());
+    set_kind((kind() & ~(7u << kReprShift)) | (repr << kReprShift));
+  }
   void set_expiry_in_place(UnixMillis when);  // the entry already has room for one
   int64_t expiry_millis() const;              // the entry has one
 

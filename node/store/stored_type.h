@@ -16,8 +16,8 @@ class Keyspace;
 class SnapshotSink;
 class ValueWalk;
 
-// An entry has three bits for its type.
-inline constexpr size_t kMostTypes = 8;
+// An entry has room for seven types with representations, and for eight without (entry.h).
+inline constexpr size_t kMostTypes = 15;
 
 // The latest expiry that a field can have, in milliseconds since 1970.
 inline constexpr int64_t kMaxFieldExpiry = (int64_t{1} << 48) - 1;

@@ -14,7 +14,7 @@ namespace guccho::types {
 namespace {
 
 // Both numbers are free.
-constexpr store::Type kTally{7};
+constexpr store::Type kTally{store::kMostTypes - 1};
 constexpr uint8_t kTallyInRdb = 100;
 
 // ---- the value ----
