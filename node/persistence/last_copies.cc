@@ -70,7 +70,9 @@ Result<bool> LastCopies::keep_tail(ReplOffset fork, const std::function<void()>&
 
 Result<bool> LastCopies::keep_whole_copy(Order order) {
   if (const Status last = folder_.take_failure(); !last) return fail(last.error().text);
-  if (folder_.has(order.name)) return true;
+  // The node tries to sync only once a second. A file that a person has discarded meanwhile must not come back.
+  const bool has_file = folder_.has(order.name);
+  if (folder_.take_discard(order.name) || has_file) return true;
   folder_.order_copy(std::move(order));
   saver_.wake();
   return false;

@@ -139,6 +139,8 @@ Status SetAsideFolder::remove(const std::string& name) {
 Result<bool> SetAsideFolder::discard(const std::string& name) {
   if (!is_set_aside_name(name)) return no_such_name();
   if (!has(name)) return false;
+  // This precedes the removal, so the replication thread sees either the file or the note.
+  if (const std::lock_guard lock(mutex_); name == last_copy_name_) is_last_copy_discarded_ = true;
   Status removed = remove(name);
   if (removed) removed = disk_.sync_directory(path_);
   (void)list();
@@ -181,6 +183,8 @@ std::vector<metrics::SetAsideFile> SetAsideFolder::files() const {
 
 void SetAsideFolder::order_copy(Order order) {
   const std::lock_guard lock(mutex_);
+  last_copy_name_ = order.name;
+  is_last_copy_discarded_ = false;
   ordered_copy_ = std::move(order);
 }
 
@@ -198,6 +202,12 @@ void SetAsideFolder::end_copy(const Status& outcome) {
 Status SetAsideFolder::take_failure() {
   const std::lock_guard lock(mutex_);
   return std::exchange(last_copy_, Status());
+}
+
+bool SetAsideFolder::take_discard(const std::string& name) {
+  const std::lock_guard lock(mutex_);
+  const bool was_last = std::exchange(last_copy_name_, {}) == name;
+  return std::exchange(is_last_copy_discarded_, false) && was_last;
 }
 
 }  // namespace guccho::persistence

@@ -64,6 +64,8 @@ class SetAsideFolder {
   void end_copy(const Status& outcome);
   // Returns the error of the last copy once.
   Status take_failure();
+  // Returns true once if this was the last ordered copy, and a person has discarded its file since.
+  bool take_discard(const std::string& name);
 
  private:
   std::vector<SetAsideEntry> known_entries() const;
@@ -80,6 +82,8 @@ class SetAsideFolder {
   std::vector<SetAsideEntry> entries_;
   Order ordered_copy_;
   Status last_copy_;
+  std::string last_copy_name_;
+  bool is_last_copy_discarded_ = false;
 };
 
 }  // namespace guccho::persistence

@@ -52,6 +52,12 @@ bool cut_off(const Picture& picture, const Member& hub, const Member& viewer, co
   return viewer.place < other.place || picture.knows(other, viewer);
 }
 
+// A leaving node can set keys aside after the others have forgotten it. `guccho recover` asks only members, so the
+// scale-in would then wait for ever.
+bool awaits_recovery(const Picture& picture, const Member& member) {
+  return member.answers() && !keys_set_aside_at(picture, member).empty();
+}
+
 // The viewer has lost the other and looks for it where it no longer is.
 bool looks_elsewhere(const Picture& picture, const Member& viewer, const Member& other) {
   const PeerView* peer = picture.seen_by(viewer, other);
@@ -208,7 +214,8 @@ void introduce(const Picture& picture, Draft& draft) {
     if (!may_meet(picture, viewer) || (!viewer.wanted && !acquainted(picture, *hub, viewer))) continue;
     for (const Member& other : picture.members) {
       // One that is about to leave but owns slots has to be heard, or it could not hand them over.
-      const bool needed = other.wanted || picture.owns_slots(other.id) || is_vote_missed(picture, other);
+      const bool needed = other.wanted || picture.owns_slots(other.id) || is_vote_missed(picture, other) ||
+                          awaits_recovery(picture, other);
       if (!needed || !may_meet(picture, other) || other.place == viewer.place || !other.instance) continue;
       const bool stranger = &viewer == hub ? !acquainted(picture, viewer, other) : cut_off(picture, *hub, viewer, other);
       if (!stranger && !looks_elsewhere(picture, viewer, other)) continue;

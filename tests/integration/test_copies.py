@@ -326,6 +326,15 @@ class Strangers(TransferCase):
         moves.move(new, old, 0, 100)
         self.expect_in_file(old, "slots-*.rdb")
 
+    def test_a_copy_that_is_discarded_before_the_sync_does_not_come_back(self):
+        old = self.owner_with_keys()
+        new = self.take_all_slots(old)
+        self.steal(new, 0, 16383)
+        (copy,) = until(lambda: set_aside(old, "copy-*.rdb"), 30, "the copy is set aside")
+        old.call("CLUSTER", "SETASIDE", "DISCARD", copy.name)
+        until(lambda: old.info("replication").get("master_link_status") == "up", 30, "the node follows")
+        self.assertEqual((old.call("DBSIZE"), set_aside(old)), (0, []))
+
     def test_a_file_beyond_the_limit_in_bytes_is_refused(self):
         old = self.owner_with_keys(appendonly="yes", set_aside_max_bytes=500)
         new = self.take_all_slots(old)

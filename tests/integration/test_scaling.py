@@ -93,6 +93,30 @@ class Scaling(Case):
         self.assertLessEqual(max(counts) - min(counts), 1, counts)
 
     @slow
+    def test_a_forgotten_node_with_keys_set_aside_can_be_reached_again(self):
+        cluster = self.local(2, 1)
+        cluster.up().wait_settled()
+        folder = os.path.join(cluster.state, "nodes/1-1/data/set-aside")
+        os.mkdir(folder)
+        with open(os.path.join(folder, "copy-1.rdb"), "wb") as file:
+            file.write(b"REDIS0010\xff" + bytes(8))
+        leaving = cluster.node("1-1")
+        leaving.call("CLUSTER", "SETASIDE", "LIST")
+        self.scale(cluster, 1)
+        until(lambda: cluster.status()["conditions"].get("ScaleInBlocked", {}).get("reason") == "KeysSetAside", SCALE_SECONDS,
+              "the scale-in waits")
+        # The operator does this too if the file comes a moment later.
+        cluster.kill_operator()
+        for node in cluster.nodes():
+            if node.place.startswith("0-"):
+                until(lambda node=node: node.call("CLUSTER", "FORGET", leaving.id), 30, f"{node} forgets it")
+        self.assertNotEqual(cluster.run("recover", "--discard", "copy-1.rdb", check=False).returncode, 0)
+        cluster.up(file=False)
+        until(lambda: "removed" in cluster.run("recover", "--discard", "copy-1.rdb", check=False).stdout, SCALE_SECONDS,
+              "the file is discarded")
+        cluster.wait_settled(SCALE_SECONDS)
+
+    @slow
     def test_out_in_and_taken_back_under_load(self):
         cluster = self.local(5, 1, slotMoves=SLOWLY)
         cluster.write(primaries=3)

@@ -357,6 +357,18 @@ TEST(ScaleIn, ReplicasAreForgottenBeforeWhomTheyFollowAndPlacesGoLast) {
   EXPECT_EQ(s.run().status.nodes.size(), 6u);
 }
 
+TEST(ScaleIn, AForgottenNodeThatSetsKeysAsideBecomesAMemberAgain) {
+  Scene s = shrinking(4, 3);
+  divide(s);
+  for (auto& [place, node] : s.observed.nodes) {
+    if (place.shard != 3) std::erase_if(peers_of(node), [&](const PeerView& p) { return p.id == s.id({3, 1}); });
+  }
+  s.node({3, 1}).set_aside = {{.path = "copy-1.rdb"}};
+  const Plan plan = s.run();
+  EXPECT_EQ(condition(plan, "ScaleInBlocked").reason, "KeysSetAside");
+  EXPECT_THAT(words(plan), ElementsAre(StartsWith("introduce 3-1 to ")));
+}
+
 TEST(ScaleIn, NoShardIsRemovedOnAGuess) {
   struct Case {
     const char* reason;
