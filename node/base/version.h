@@ -24,6 +24,7 @@ struct Module {
 };
 inline constexpr Module kJsonModule{"ReJSON", 80000};
 inline constexpr Module kSearchModule{"search", 21020};
-inline constexpr std::array kModules = {kJsonModule, kSearchModule};
+inline constexpr Module kBloomModule{"bf", 80000};
+inline constexpr std::array kModules = {kJsonModule, kSearchModule, kBloomModule};
 
 }  // namespace guccho

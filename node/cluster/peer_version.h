@@ -32,6 +32,7 @@ struct PeerVersion {
   bool knows_histories() const { return dialect >= bus::OwnHeader::kHistoryVersion; }
   bool knows_health_notes() const { return knows_histories(); }
   bool lacks_hybrid_search() const { return is_known() && release.major == 0 && release.minor < 5; }
+  bool lacks_bloom_filters() const { return lacks_hybrid_search(); }
   bool lacks_healing() const { return is_known() && !knows_healing(); }
   // True if the member is known to be too old for slot claims. A member that has sent nothing yet does not count,
   // because its mere silence would then turn off the voters' confirmation of slot moves.

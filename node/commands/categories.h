@@ -8,6 +8,6 @@ namespace guccho::commands {
 inline constexpr std::string_view kCategoryNames[] = {
     "@keyspace", "@read",        "@write",      "@set",         "@sortedset", "@list",  "@hash",  "@string",
     "@bitmap",   "@hyperloglog", "@geo",        "@stream",      "@pubsub",    "@admin", "@fast",  "@slow",
-    "@blocking", "@dangerous",   "@connection", "@transaction", "@scripting", "@json",  "@search"};
+    "@blocking", "@dangerous",   "@connection", "@transaction", "@scripting", "@json",  "@search", "@bloom"};
 
 }  // namespace guccho::commands

@@ -70,6 +70,7 @@ enum Category : uint32_t {
   kCatScripting = 1u << 20,
   kCatJson = 1u << 21,
   kCatSearch = 1u << 22,
+  kCatBloom = 1u << 23,
 };
 
 // Where a handler runs.

@@ -24,16 +24,23 @@ bool is_of_module(std::string_view payload) {
   return payload.starts_with(static_cast<char>(rdb::ValueType::kModule));
 }
 
-bool writes_json(std::span<const std::string_view> request) {
-  const std::string_view payload = payload_in(request);
-  if (is_of_module(payload)) return rdb::find_module_form(rdb::Input(payload.substr(1)).length()) != nullptr;
-  return equals_ignore_case("json.", request[0].substr(0, 5));
+// Nullopt unless the request writes a type that Redis has as a module, and that we have built in.
+std::optional<Feature> feature_of_module(std::span<const std::string_view> request) {
+  if (const std::string_view payload = payload_in(request); is_of_module(payload)) {
+    const rdb::TypeInfo* form = rdb::find_module_form(rdb::Input(payload.substr(1)).length());
+    return form != nullptr ? store::feature_of(form->module_type) : std::nullopt;
+  }
+  const auto begins_with = [name = request[0]](std::string_view prefix) {
+    return equals_ignore_case(prefix, name.substr(0, prefix.size()));
+  };
+  if (begins_with("json.")) return Feature::kJson;
+  return begins_with("bf.") || begins_with("ft.sug") ? std::optional(Feature::kBloomOrSuggestions) : std::nullopt;
 }
 
 }  // namespace
 
 std::optional<Feature> find_needed_feature(std::span<const std::string_view> request) {
-  if (writes_json(request)) return Feature::kJson;
+  if (const std::optional<Feature> feature = feature_of_module(request)) return feature;
   if (is_any_of(request[0], {"hpexpireat", "hpersist", "hsetex"}) || rdb::is_newer(payload_in(request)))
     return Feature::kFieldExpiry;
   return std::nullopt;
@@ -59,9 +66,9 @@ std::vector<std::string_view> without_producer(std::span<const std::string_view>
   return {};
 }
 
-// Modules name their commands like BF.ADD. Redis' own module for vector sets does not.
+// Modules name their commands like TS.ADD. Redis' own module for vector sets does not.
 bool writes_module_data(std::span<const std::string_view> request) {
-  if (writes_json(request)) return false;
+  if (feature_of_module(request)) return false;
   return request[0].contains('.') || is_any_of(request[0], {"vadd", "vrem", "vsetattr"}) ||
          is_of_module(payload_in(request));
 }

@@ -36,7 +36,7 @@ bool is_about_producers(std::span<const std::string_view> request);
 // Empty for any other request, and for an XADD without such names.
 std::vector<std::string_view> without_producer(std::span<const std::string_view> request);
 
-// JSON does not count, since we have it.
+// The types that we have built in do not count.
 bool writes_module_data(std::span<const std::string_view> request);
 
 }  // namespace guccho::commands

@@ -1,4 +1,4 @@
-// Redis has JSON and search as modules, and clients look for them in MODULE LIST and HELLO.
+// Redis has JSON, search and Bloom filters as modules, and clients look for them in MODULE LIST and HELLO.
 #pragma once
 
 #include "node/base/version.h"

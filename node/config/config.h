@@ -310,6 +310,11 @@ struct Config {
   uint64_t stream_node_max_bytes = 4096;
   uint64_t stream_node_max_entries = 100;
 
+  // A Bloom filter gets these values unless the command that makes it names others.
+  double bf_error_rate = 0.01;
+  uint64_t bf_initial_size = 100;
+  uint32_t bf_expansion_factor = 2;
+
   // Work and observation.
   uint32_t hz = 10;  // 1 to 500
   uint32_t active_expire_effort = 1;

@@ -445,6 +445,13 @@ constexpr Directive kDirectives[] = {
     memory<&Config::stream_node_max_bytes>("stream-node-max-bytes", kPlain, 0, kAny, "size of a stream node"),
     number<&Config::stream_node_max_entries>("stream-node-max-entries", kPlain, 0, kAny, "entries of a stream node"),
 
+    // Bloom filters.
+    special("bf-error-rate", Kind::kString, kPlain, fields::read_bloom_error_rate, fields::print_bloom_error_rate,
+            "default rate of false positives of a Bloom filter, above 0 and below 1"),
+    number<&Config::bf_initial_size>("bf-initial-size", kPlain, 1, 1 << 30, "default capacity of a Bloom filter"),
+    number<&Config::bf_expansion_factor>("bf-expansion-factor", kPlain, 0, 1 << 15,
+                                         "default factor by which a full Bloom filter grows; 0: it does not grow"),
+
     // Work and observation.
     special("hz", Kind::kInteger, kPlain, fields::read_hz, fields::print_number<&Config::hz>,
             "background rounds a second, kept within 1 to 500", 0, kInt),

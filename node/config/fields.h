@@ -137,6 +137,8 @@ Status read_notify_events(const Directive& d, Arguments args, Config& c);
 std::string print_notify_events(const Directive& d, const Config& c);
 Status read_percentiles(const Directive& d, Arguments args, Config& c);
 std::string print_percentiles(const Directive& d, const Config& c);
+Status read_bloom_error_rate(const Directive& d, Arguments args, Config& c);
+std::string print_bloom_error_rate(const Directive& d, const Config& c);
 Status read_tls_protocols(const Directive& d, Arguments args, Config& c);
 
 }  // namespace fields

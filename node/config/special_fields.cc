@@ -222,6 +222,19 @@ std::string print_notify_events(const Directive&, const Config& c) {
   return out;
 }
 
+Status read_bloom_error_rate(const Directive&, Arguments args, Config& c) {
+  char* end = nullptr;
+  const double rate = std::strtod(args[0].c_str(), &end);
+  if (*end != '\0' || !(rate > 0 && rate < 1))
+    return fail("Value for `bf-error-rate` must be in the range (0.000000, 1.000000)");
+  c.bf_error_rate = rate;
+  return {};
+}
+
+std::string print_bloom_error_rate(const Directive&, const Config& c) {
+  return fmt::format("{}", c.bf_error_rate);
+}
+
 Status read_percentiles(const Directive&, Arguments args, Config& c) {
   std::vector<double> out;
   if (args.size() == 1 && args[0].empty()) args = {};

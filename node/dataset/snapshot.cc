@@ -37,10 +37,15 @@ Summary Summary::of(Host& node) {
     summary.keys += keyspace->keys();
     summary.expiring_keys += keyspace->keys_with_expiry();
     summary.used_memory += keyspace->used_bytes();
-    summary.timed_fields |= keyspace->timed_hashes() != 0;
-    summary.documents |= keyspace->documents() != 0;
+    summary.note_features(*keyspace);
   }
   return summary;
+}
+
+void Summary::note_features(const store::Keyspace& keyspace) {
+  for (const commands::Feature feature : commands::kAllFeatures) {
+    if (keyspace.values_with(feature) != 0) features.set(std::to_underlying(feature));
+  }
 }
 
 void Summary::write(rdb::StreamWriter& writer, const rdb::AuxFields& more) const {
@@ -57,7 +62,7 @@ void Summary::write(rdb::StreamWriter& writer, const rdb::AuxFields& more) const
   for (const std::string& record : transactions) fields.emplace_back(locks::kCommitField, record);
   if (!index_catalog.empty()) fields.emplace_back(commands::kCatalogField, index_catalog);
   if (!index_sizes.empty()) fields.emplace_back(commands::kIndexSizesField, index_sizes);
-  writer.begin(fields, functions, keys, expiring_keys, timed_fields);
+  writer.begin(fields, functions, keys, expiring_keys, uses(commands::Feature::kFieldExpiry));
 }
 
 rdb::AuxFields replication_fields(const std::string& id, int64_t offset) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <atomic>
+#include <bitset>
 #include <deque>
 #include <functional>
 #include <memory>
@@ -21,7 +22,8 @@ namespace guccho::dataset {
 struct Summary {
   // Inside the exclusive section.
   static Summary of(Host& node);
-  bool uses(commands::Feature feature) const { return feature == commands::Feature::kJson ? documents : timed_fields; }
+  void note_features(const store::Keyspace& keyspace);
+  bool uses(commands::Feature feature) const { return features[std::to_underlying(feature)]; }
   // Writes the head, with these fields behind the usual ones.
   void write(rdb::StreamWriter& writer, const rdb::AuxFields& more) const;
 
@@ -29,8 +31,7 @@ struct Summary {
   uint64_t keys = 0;
   uint64_t expiring_keys = 0;
   uint64_t used_memory = 0;
-  bool timed_fields = false;  // hashes have fields that expire
-  bool documents = false;
+  std::bitset<commands::kAllFeatures.size()> features = {};
   IntakeMark intake = {};
   std::string checkpoints = {};
   std::string index_catalog = {};

@@ -237,6 +237,7 @@ struct ClusterPart {
   bool awaiting_data = false;  // see cluster::DownReason::kAwaitingTakeover
   bool intake_partial = false;
   bool refuses_json = false;  // since a replica cannot read it
+  bool refuses_bloom = false;
   bool refuses_field_expiry = false;
   uint64_t acknowledge_copies = 0;
   std::string acknowledge_members;

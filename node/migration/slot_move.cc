@@ -86,7 +86,7 @@ SlotMove::SlotMove(Host& node, Migrations& migrations, const SlotOrder& order, C
 Status SlotMove::run() {
   if (Status s = sort_slots(); !s) return s;
   if (whole_.empty() && by_key_.empty()) return control_.on_begin();
-  if (Status s = check_documents(); !s) return s;
+  if (Status s = check_types(); !s) return s;
   if (Status s = connect(); !s) return s;
   if (Status s = whole_.empty() ? Status() : compare_clocks(); !s) return s;
   if (Status s = move_whole(); !s) return s;
@@ -116,19 +116,26 @@ Status SlotMove::sort_slots() {
   return {};
 }
 
-// The target would refuse the first document anyway, but without naming the reason.
-Status SlotMove::check_documents() {
+// The target would refuse the first such value anyway, but without naming the reason.
+Status SlotMove::check_types() {
   const auto view = node_.view();
   const cluster::NodeView* target = view->find(order_.target);
-  if (target == nullptr || !target->version.is_guccho() || target->version.knows_histories()) return {};
-  size_t documents = 0;
+  if (target == nullptr || !target->version.is_guccho()) return {};
+  if (!target->version.knows_histories() && has_values_with(store::Feature::kJson))
+    return fail("JsonUnknown: the slots have JSON documents, and the target is older than 0.4.0");
+  if (target->version.lacks_bloom_filters() && has_values_with(store::Feature::kBloomOrSuggestions))
+    return fail("TypeUnknown: the slots have Bloom filters or suggestions, and the target is older than 0.5.0");
+  return {};
+}
+
+bool SlotMove::has_values_with(store::Feature feature) {
+  size_t values = 0;
   visit_all(node_, control_.stop, [&](Worker& worker, uint16_t /*index*/) {
     worker.databases().for_each([&](Database /*db*/, const store::Keyspace& keyspace) {
-      whole_.for_each([&](Slot slot) { documents += keyspace.owns(slot) ? keyspace.slot_documents(slot) : 0; });
+      whole_.for_each([&](Slot slot) { values += keyspace.owns(slot) ? keyspace.slot_values_with(slot, feature) : 0; });
     });
   });
-  return documents == 0 ? Status()
-                        : fail("JsonUnknown: the slots have JSON documents, and the target is older than 0.4.0");
+  return values != 0;
 }
 
 Status SlotMove::connect() {

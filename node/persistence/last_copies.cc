@@ -15,8 +15,9 @@
 namespace guccho::persistence {
 
 dataset::Summary LastCopies::summary_of_some_keys() const {
-  const auto has_timed_fields = [](const store::Keyspace* keyspace) { return keyspace->timed_hashes() != 0; };
-  return {.functions = {}, .timed_fields = std::ranges::any_of(node_.keyspaces(), has_timed_fields)};
+  dataset::Summary summary;
+  for (const store::Keyspace* keyspace : node_.keyspaces()) summary.note_features(*keyspace);
+  return summary;
 }
 
 Result<bool> LastCopies::write_tail(const TailReader& tail, const TailSurvey& survey, const Order& order,

@@ -27,6 +27,8 @@
 #include <memory>
 #include <string_view>
 
+#include "node/store/entry.h"
+
 namespace guccho::rdb {
 
 inline constexpr int kWrittenVersion = 10;
@@ -115,6 +117,7 @@ struct TypeInfo {
   std::unique_ptr<ValueReader> (*make_reader)(ValueType) = nullptr;  // for Shape::kOwn
   bool of_valkey = false;                                            // the number means this only in Valkey's version
   uint64_t module_id = 0;                                            // see module_form()
+  store::Type module_type = {};                                      // the same
   const Codec* codec = nullptr;                                      // set by type_info()
 };
 

@@ -17,12 +17,14 @@ constexpr uint64_t module_id(std::string_view name, uint64_t version) {
 }
 
 // With this form, a codec claims the values of a module's type. Its reader begins at the ID.
-constexpr TypeInfo module_form(uint64_t id, std::string_view name, decltype(TypeInfo::make_reader) make_reader) {
+constexpr TypeInfo module_form(uint64_t id, store::Type type, std::string_view name,
+                               decltype(TypeInfo::make_reader) make_reader) {
   return {.type = static_cast<uint8_t>(ValueType::kModule),
           .name = name,
           .shape = Shape::kOwn,
           .make_reader = make_reader,
-          .module_id = id};
+          .module_id = id,
+          .module_type = type};
 }
 
 // Null if no codec claims the ID.

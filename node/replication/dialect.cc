@@ -36,12 +36,16 @@ std::vector<Feature> unknown_features(const ReplicaHello& hello, std::string_vie
   if (!knows_field_expiry(hello, ip, view, config)) unknown.push_back(Feature::kFieldExpiry);
   // The JSON modules of other servers read some paths differently, so their copies could differ unnoticed.
   if (!hello.rdb_only && !hello.can_json) unknown.push_back(Feature::kJson);
+  // No other server says whether it has loaded the modules, and Valkey's Bloom filters have another format.
+  if (!hello.rdb_only && !hello.can_bloom) unknown.push_back(Feature::kBloomOrSuggestions);
   return unknown;
 }
 
 std::string_view refusal_for(Feature unknown) {
   if (unknown == Feature::kJson)
     return "JsonUnknown: there are JSON documents here, and the replica is not Guccho 0.4.0 or later";
+  if (unknown == Feature::kBloomOrSuggestions)
+    return "TypeUnknown: there are Bloom filters or suggestions here, and the replica is not Guccho 0.5.0 or later";
   return "FieldExpiryUnknown: hashes here have fields that expire, and the replica did not say that it knows them (for "
          "Redis 7.4, set repl-assume-field-expiry)";
 }

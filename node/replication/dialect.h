@@ -1,7 +1,7 @@
 // What a replica understands. All replicas read one log, so commands go into it in the words of Redis 7.0: a newer
-// command or option is replicated as its result. Hash fields that expire and JSON documents have no such words. A
-// replica that does not know them is refused while there are any, since it would skip what it cannot apply and call
-// itself in sync.
+// command or option is replicated as its result. The data of a store::Feature has no such words. A replica that
+// does not know a feature is refused while there is such data, since it would skip what it cannot apply and call itself
+// in sync.
 #pragma once
 
 #include <atomic>

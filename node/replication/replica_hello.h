@@ -18,6 +18,7 @@ struct ReplicaHello {
   bool functions_only = false;  // ... and of that no keys (redis-cli --functions-rdb)
   bool can_field_expiry = false;
   bool can_json = false;
+  bool can_bloom = false;  // and suggestions
   bool wants_history = false;
   bool is_archive = false;  // `guccho backup --follow`: it counts as no replica
   NodeId node;            // null: not told

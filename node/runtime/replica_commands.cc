@@ -41,8 +41,9 @@ bool read_hello(const commands::Context& c, replication::ReplicaHello& hello) {
       hello.can_eof |= equals(value, "eof");
       hello.can_psync2 |= equals(value, "psync2");
       hello.wants_history |= equals(value, timelines::kHistoryCapability);
-      // Redis 8 is known by the second.
       hello.can_json |= equals(value, net::kJsonCapability);
+      hello.can_bloom |= equals(value, net::kBloomCapability);
+      // Redis 8 is known by the second.
       hello.can_field_expiry |= equals(value, net::kFieldExpiryCapability) || equals(value, "rdb-channel-repl");
     } else if (equals(option, "version")) {
       std::from_chars(value.data(), value.data() + value.size(), hello.major_version);

@@ -27,7 +27,7 @@ namespace guccho::store {
 
 // The order is that of the RDB value types for the first five; the numbers are ours and are stored nowhere else.
 // A further type needs no name here: it takes a free number (StoredType::id).
-enum class Type : uint8_t { kString, kList, kSet, kZset, kHash, kStream, kJson };
+enum class Type : uint8_t { kString, kList, kSet, kZset, kHash, kStream, kJson, kBloom, kSuggestions };
 
 // What OBJECT ENCODING answers.
 enum class Encoding : uint8_t {

@@ -10,10 +10,12 @@
 namespace guccho::store {
 
 // What Redis 7.0 lacks, and what we cannot replicate in other words.
-enum class Feature : uint8_t { kFieldExpiry, kJson };
-inline constexpr std::array kAllFeatures = {Feature::kFieldExpiry, Feature::kJson};
+// Types that came with one release share a feature.
+enum class Feature : uint8_t { kFieldExpiry, kJson, kBloomOrSuggestions };
+inline constexpr std::array kAllFeatures = {Feature::kFieldExpiry, Feature::kJson, Feature::kBloomOrSuggestions};
 
 constexpr std::optional<Feature> feature_of(Type type) {
+  if (type == Type::kBloom || type == Type::kSuggestions) return Feature::kBloomOrSuggestions;
   return type == Type::kJson ? std::optional(Feature::kJson) : std::nullopt;
 }
 

@@ -125,16 +125,10 @@ void Keyspace::count_expiry(Slot slot, size_t delta) {
   total_.expires.add(delta);
 }
 
-void Keyspace::count_timed_hash(Slot slot, size_t delta) {
-  counters(slot).timed_hashes.add(static_cast<uint32_t>(delta));
-  total_.timed_hashes.add(static_cast<uint32_t>(delta));
-  if (delta != 0 && timed_hashes() == 0 && gate_ != nullptr) gate_->note_last_gone(Feature::kFieldExpiry);
-}
-
-void Keyspace::count_document(Slot slot, uint32_t delta) {
-  counters(slot).documents.add(delta);
-  total_.documents.add(delta);
-  if (delta != 0 && documents() == 0 && gate_ != nullptr) gate_->note_last_gone(Feature::kJson);
+void Keyspace::count_feature(Slot slot, Feature feature, size_t delta) {
+  counters(slot).with_feature[std::to_underlying(feature)].add(static_cast<uint32_t>(delta));
+  total_.with_feature[std::to_underlying(feature)].add(static_cast<uint32_t>(delta));
+  if (delta != 0 && values_with(feature) == 0 && gate_ != nullptr) gate_->note_last_gone(feature);
 }
 
 void Keyspace::note_bound(const KeyRef& key, int64_t millis) {
@@ -172,7 +166,7 @@ void Keyspace::attach(const KeyRef& key, Entry* entry, std::optional<UnixMillis>
   table(key.slot).insert(key.hash, entry, alloc_);
   count_key(key.slot, 1);
   if (entry->has_timed_fields()) count_timed_hash(key.slot, 1);
-  if (entry->type() == Type::kJson) count_document(key.slot, 1);
+  if (const std::optional<Feature> feature = feature_of(entry->type())) count_feature(key.slot, *feature, 1);
   if (expiry) {
     count_expiry(key.slot, 1);
     note_expiry(key, *expiry);
@@ -326,7 +320,7 @@ void Keyspace::detach(const KeyRef& key, Entry* entry) {
   count_key(key.slot, size_t(-1));
   if (entry->has_expiry()) count_expiry(key.slot, size_t(-1));
   if (entry->has_timed_fields()) count_timed_hash(key.slot, size_t(-1));
-  if (entry->type() == Type::kJson) count_document(key.slot, uint32_t(-1));
+  if (const std::optional<Feature> feature = feature_of(entry->type())) count_feature(key.slot, *feature, size_t(-1));
 }
 
 bool Keyspace::erase(const KeyRef& key) {

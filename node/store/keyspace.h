@@ -263,7 +263,10 @@ class Keyspace {
     if (gate_ != nullptr && values_with(feature) == 0) gate_->admit(feature);
   }
   // Any thread.
-  size_t values_with(Feature feature) const { return feature == Feature::kJson ? documents() : timed_hashes(); }
+  size_t values_with(Feature feature) const { return total_.with_feature[std::to_underlying(feature)].get(); }
+  size_t slot_values_with(Slot slot, Feature feature) const {
+    return counters(slot).with_feature[std::to_underlying(feature)].get();
+  }
 
   // ---- copies of another node's keys ----
 
@@ -283,11 +286,8 @@ class Keyspace {
   size_t keys() const { return total_.keys.get(); }
   size_t keys_with_expiry() const { return total_.expires.get(); }
   // Hashes with fields that expire.
-  size_t slot_timed_hashes(Slot slot) const { return counters(slot).timed_hashes.get(); }
-  size_t timed_hashes() const { return total_.timed_hashes.get(); }
-  // JSON documents, which older peers cannot take.
-  size_t slot_documents(Slot slot) const { return counters(slot).documents.get(); }
-  size_t documents() const { return total_.documents.get(); }
+  size_t slot_timed_hashes(Slot slot) const { return slot_values_with(slot, Feature::kFieldExpiry); }
+  size_t timed_hashes() const { return values_with(Feature::kFieldExpiry); }
   // Bytes taken from the allocator by data, tables and values waiting to be freed (used_memory_dataset and overhead).
   size_t used_bytes() const { return alloc_.used(); }
   // A little work for the two estimates that follow: some tables, some keys. Call it about ten times a second.
@@ -350,7 +350,7 @@ class Keyspace {
   // A field of the hash at a key expires at `millis`: where the active cycle is to look.
   void note_field_expiry(const KeyRef& key, int64_t millis) { note_bound(key, millis); }
   // A hash got its first field that expires (1), or lost its last one (-1).
-  void count_timed_hash(Slot slot, size_t delta);
+  void count_timed_hash(Slot slot, size_t delta) { count_feature(slot, Feature::kFieldExpiry, delta); }
   SlabAllocator& allocator() { return alloc_; }
   Rng& rng() { return rng_; }
 
@@ -364,8 +364,7 @@ class Keyspace {
     Relaxed<size_t> keys;
     Relaxed<size_t> expires;
     Relaxed<size_t> bytes;
-    Relaxed<uint32_t> timed_hashes;
-    Relaxed<uint32_t> documents;
+    std::array<Relaxed<uint32_t>, kAllFeatures.size()> with_feature;
   };
   // What waits for free_step(); `resume` is where its drain goes on.
   struct DetachedSlot {
@@ -397,7 +396,7 @@ class Keyspace {
                         std::optional<UnixMillis> expiry);
   void count_key(Slot slot, size_t delta);
   void count_expiry(Slot slot, size_t delta);
-  void count_document(Slot slot, uint32_t delta);
+  void count_feature(Slot slot, Feature feature, size_t delta);
   void note_expiry(const KeyRef& key, UnixMillis when) { note_bound(key, when.time_since_epoch().count()); }
   void note_bound(const KeyRef& key, int64_t millis);
   void note_fields(const KeyRef& key, const Entry& entry);

@@ -54,8 +54,7 @@ void Keyspace::flush_slot(Slot slot) {
   if (observer_ != nullptr) observer_->before_flush(slot);
   count_key(slot, -slot_keys);
   count_expiry(slot, -counters_[index].expires.get());
-  count_timed_hash(slot, -counters_[index].timed_hashes.get());
-  count_document(slot, -counters_[index].documents.get());
+  for (const Feature feature : kAllFeatures) count_feature(slot, feature, -slot_values_with(slot, feature));
   const size_t bytes = counters_[index].bytes.get();
   counters_[index].bytes.set(0);
   slot_bounds_[index] = TableCore::kNoBound;

@@ -1,5 +1,5 @@
 # The value types. A new type needs its folder, and its name in this line.
-set(GUCCHO_TYPES string list set zset hash stream json CACHE INTERNAL "")
+set(GUCCHO_TYPES string list set zset hash stream json bloom suggestions CACHE INTERNAL "")
 
 # guccho_type_registry(NAME TYPES string ... [DEPS lib ...]): tells the store, RDB and the command table which types exist.
 # A program that uses one of these links one registry.
@@ -22,7 +22,7 @@ foreach(type ${GUCCHO_TYPES})
   list(APPEND definitions ${type}/type.cc)
 endforeach()
 
-guccho_library(guccho_values SOURCES ${values} DEPS guccho_store guccho_rdb guccho_resp)
+guccho_library(guccho_values SOURCES ${values} DEPS guccho_store guccho_rdb guccho_resp guccho_search)
 # The packages' own targets define macros, with which the precompiled header would not fit.
 find_library(SIMDJSON_LIBRARY simdjson REQUIRED)
 find_library(RE2_LIBRARY re2 REQUIRED)

@@ -11,6 +11,8 @@ std::span<const Target> targets() {
       {"aof_part", aof_part, aof_part_seeds},
       {"archive_head", archive_head, archive_head_seeds},
       {"backup_manifest", backup_manifest, backup_manifest_seeds},
+      {"bloom_chunks", bloom_chunks, bloom_chunks_seeds},
+      {"bloom_value", bloom_value, bloom_value_seeds},
       {"bus", bus, bus_seeds},
       {"hyperloglog", hyperloglog, hyperloglog_seeds},
       {"json_path", json_path, json_path_seeds},
@@ -29,6 +31,7 @@ std::span<const Target> targets() {
       {"script_head", script_head, script_head_seeds},
       {"search_query", search_query, search_query_seeds},
       {"structs", structs, structs_seeds},
+      {"suggestions_value", suggestions_value, suggestions_value_seeds},
   };
   return kTargets;
 }

@@ -16,6 +16,7 @@ class FollowedByRedis(RouterCase):
         client, here, there = self.raw(other), key_in(0, 8191), key_in(8192, 16383)
         client.call("SET", here, "old")
         for make, word in ((("JSON.SET", there, "$", "[1]"), "JsonUnknown"),
+                           (("BF.ADD", there, "item"), "TypeUnknown"), (("FT.SUGADD", there, "text", 1), "TypeUnknown"),
                            (("HSETEX", there, "PXAT", FAR, "FIELDS", 1, "a", 1), "FieldExpiryUnknown")):
             client.pipeline([("DEL", there), make])
             payload = client.call("DUMP", there)

@@ -9,7 +9,7 @@ from integration.lib.archive import Archive
 from integration.lib.cluster import outrun_backlog
 from integration.lib.local import LocalCluster
 from integration.lib.members import wait_members
-from integration.lib.resp import Connection, encode
+from integration.lib.resp import Connection, ReplyError, encode
 from integration.lib.router import key_in
 from integration.lib.server import GUCCHO, Kind
 from integration.lib.transfer import Program, uri
@@ -55,7 +55,12 @@ class Failures(Ordeal):
     def test_a_replica_of_the_last_release(self):
         released = Kind("guccho", last_release.program("guccho-node"), {})
         cluster = self.routed(2, 1, io_threads=2, kinds=[GUCCHO, GUCCHO, released, released])
-        table = self.table_at(lambda: cluster.servers[0].router_port)
+        table = self.table_at(lambda: cluster.servers[0].router_port, only_released=True)
+        for workload in table.unreleased:
+            with self.subTest(workload.name), Connection(cluster.servers[0].router_port) as client:
+                for first_write in workload.definitions() or workload.step(0):
+                    self.assertRaisesRegex(ReplyError, "TypeUnknown", client.call, *first_write)
+                self.assertEqual(client.call("KEYS", workload.key("*")), [])
         with table.running():
             hand_over(cluster, cluster.servers[3])
         self.expect_kept_by(table, cluster)

@@ -22,7 +22,7 @@ ALLOWED = {
                       "node/acl", "node/metrics", "node/rdb", "node/scripting", "node/timelines", "node/hotkeys", "node/search"],
     "node/search": ["node/base", "node/slots", "node/resp", "node/store"],
     "node/indexer": ["node/base", "node/slots", "node/resp", "node/store", "node/search", "node/types"],
-    "node/types": ["node/base", "node/slots", "node/resp", "node/store", "node/config", "node/rdb", "node/commands"],
+    "node/types": ["node/base", "node/slots", "node/resp", "node/store", "node/config", "node/rdb", "node/commands", "node/search"],
     "node/net": ["node/base", "node/config", "node/resp"],
     "node/files": ["node/base"],
     "node/oplog": ["node/base", "node/config", "node/timelines"],

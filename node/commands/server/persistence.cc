@@ -48,7 +48,7 @@ void lastsave(Context& c) {
 
 void module_help(Context& c) {
   reply_help(c, {"LIST",
-                 "    Lists the built-in JSON and search features as modules.",
+                 "    Lists the built-in JSON, search and Bloom features as modules.",
                  "LOAD <path> [<arg> ...]",
                  "    Always refused: Guccho cannot load modules.",
                  "LOADEX <path> [[CONFIG NAME VALUE] [CONFIG NAME VALUE]] [ARGS ...]",

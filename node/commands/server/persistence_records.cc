@@ -26,7 +26,7 @@ constexpr CommandSpec kModuleSubcommands[] = {
         .tips = "nondeterministic_output_order",
         .since = "4.0.0",
         .group = "server",
-        .summary = "Lists the built-in JSON and search features as modules, for clients that look for them.",
+        .summary = "Lists the built-in JSON, search and Bloom features as modules, for clients that look for them.",
         .complexity = "O(1)",
     },
     {

@@ -13,10 +13,15 @@ uint8_t bit_of(store::Feature feature) {
   return static_cast<uint8_t>(1U << std::to_underlying(feature));
 }
 
+bool is_known_to_lack(const cluster::PeerVersion& version, store::Feature feature) {
+  if (feature == store::Feature::kBloomOrSuggestions) return version.lacks_bloom_filters();
+  return feature == store::Feature::kJson && version.is_known() && !version.knows_histories();
+}
+
 // A member counts while its link is down too, since it would be refused on its return.
-bool has_replica_without_json(const cluster::View& view) {
-  return std::ranges::any_of(view.nodes, [](const cluster::NodeView& node) {
-    return node.primary == 0 && node.version.is_known() && !node.version.knows_histories();
+bool has_replica_without(store::Feature feature, const cluster::View& view) {
+  return std::ranges::any_of(view.nodes, [feature](const cluster::NodeView& node) {
+    return node.primary == 0 && is_known_to_lack(node.version, feature);
   });
 }
 
@@ -29,14 +34,16 @@ void ReplicaGate::set_unknown_features(std::span<const store::Feature> features)
 }
 
 bool ReplicaGate::is_closed(store::Feature feature) const {
-  const bool is_unknown = (unknown_features_.load() & bit_of(feature)) != 0 ||
-                          (feature == store::Feature::kJson && has_replica_without_json(*node_.routes.view()));
+  const bool is_unknown =
+      (unknown_features_.load() & bit_of(feature)) != 0 || has_replica_without(feature, *node_.routes.view());
   const auto has_it = [feature](const store::Keyspace* keyspace) { return keyspace->values_with(feature) != 0; };
   return is_unknown && std::ranges::none_of(node_.workers.keyspaces(), has_it);
 }
 
 std::string_view ReplicaGate::refusal_for(store::Feature feature) {
   if (feature == store::Feature::kJson) return "ERR JsonUnknown: a replica of this shard is not Guccho 0.4.0 or later";
+  if (feature == store::Feature::kBloomOrSuggestions)
+    return "ERR TypeUnknown: a replica of this shard is not Guccho 0.5.0 or later";
   return "ERR FieldExpiryUnknown: a replica of this shard did not say that it knows fields that expire (for Redis 7.4, "
          "set repl-assume-field-expiry)";
 }

@@ -2,7 +2,7 @@
 // we write, and CBOR in version 4.
 #include "node/types/json/codec.h"
 
-#include "node/rdb/modules.h"
+#include "node/rdb/module_fields.h"
 #include "node/types/json/cbor.h"
 #include "node/types/json/document.h"
 #include "node/types/json/image.h"
@@ -28,22 +28,9 @@ class JsonReader final : public ValueReader {
  private:
   static constexpr size_t kPieceBytes = size_t{32} << 10;
 
-  static void expect_tag(Input& in, ModuleTag tag) {
-    if (in.length() != static_cast<uint64_t>(tag)) in.refuse("a damaged JSON document");
-  }
-
   Status read_head(Input& in) {
     const uint64_t id = in.length();
-    expect_tag(in, ModuleTag::kString);
-    Input ahead = in;
-    ahead.stop_at_long_strings(kPieceBytes);
-    const std::string short_string = ahead.last_string();
-    long_ = ahead.long_string();
-    if (long_) {
-      in.take(ahead.position() - in.position());
-    } else {
-      in = ahead;
-    }
+    const std::string short_string = begin_string_field(in, kPieceBytes, long_);
     if (!in.whole()) return {};
     id_ = id;
     splitter_.emplace(long_ ? long_->size() : short_string.size());
@@ -51,17 +38,10 @@ class JsonReader final : public ValueReader {
   }
 
   Status read_piece(Input& in) {
-    const size_t wanted = std::min<uint64_t>(long_->input_left(), kPieceBytes);
-    const std::string_view input = Input(in).take(wanted);
-    if (input.empty()) {
-      in.take(wanted);  // This asks the reader for more input.
-      return {};
-    }
     std::string piece;
-    const Result<size_t> taken = long_->decode(input, kPieceBytes, piece);
-    if (!taken || *taken == 0) return fail("the compressed text of a JSON document is damaged");
-    in.take(*taken);
-    return add(piece);
+    if (!continue_string_field(in, kPieceBytes, *long_, piece))
+      return fail("the compressed text of a JSON document is damaged");
+    return in.whole() ? add(piece) : Status();
   }
 
   Status add(std::string_view piece) {
@@ -96,8 +76,9 @@ std::unique_ptr<ValueReader> make_json_reader(ValueType /*type*/) {
 class JsonCodec final : public Codec {
  public:
   std::span<const TypeInfo> forms() const override {
-    static constexpr std::array kForms = {module_form(kJsonAsText, "JSON document", make_json_reader),
-                                          module_form(kJsonAsCbor, "JSON document as CBOR", make_json_reader)};
+    static constexpr std::array kForms = {
+        module_form(kJsonAsText, store::Type::kJson, "JSON document", make_json_reader),
+        module_form(kJsonAsCbor, store::Type::kJson, "JSON document as CBOR", make_json_reader)};
     return kForms;
   }
 
@@ -110,13 +91,13 @@ class JsonCodec final : public Codec {
     json::print_compact(text, json::root_of(entry));
     append_up_to_text(out, entry, options);
     append_string(out, text.view(), options.compress);
-    out.push_back(static_cast<char>(ModuleTag::kEnd));
+    append_tag(out, ModuleTag::kEnd);
   }
 
   ValueForm save_head(std::string& out, const store::Entry& entry, const WriteOptions& options) const override {
     append_up_to_text(out, entry, options);
     append_length(out, json::tree_of(entry)->text_bytes());
-    return {.tail = std::string(1, static_cast<char>(ModuleTag::kEnd))};
+    return form_of_module();
   }
 
   void save_items(std::string& out, const ValueForm& /*form*/, store::WalkedItems items,
@@ -128,7 +109,7 @@ class JsonCodec final : public Codec {
   static void append_up_to_text(std::string& out, const store::Entry& entry, const WriteOptions& options) {
     append_type_and_key(out, ValueType::kModule, entry, options.compress);
     append_length(out, kJsonAsText);
-    append_length(out, static_cast<uint64_t>(ModuleTag::kString));
+    append_tag(out, ModuleTag::kString);
   }
 };
 

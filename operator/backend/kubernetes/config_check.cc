@@ -18,7 +18,7 @@ namespace guccho::ops::kubernetes {
 namespace {
 
 // Directives that nodes of an earlier release refuse, each with the release that added it.
-constexpr std::array<std::pair<const char*, const char*>, 22> kLaterDirectives = {
+constexpr std::array<std::pair<const char*, const char*>, 25> kLaterDirectives = {
     {{"await-data", "0.2.0"},
      {"router-retry-writes", "0.2.0"},
      {"router-span-primaries", "0.2.0"},
@@ -39,6 +39,9 @@ constexpr std::array<std::pair<const char*, const char*>, 22> kLaterDirectives =
      {"set-aside-max-age", "0.4.0"},
      {"set-aside-max-bytes", "0.5.0"},
      {"aof-load-wrong-checksum", "0.5.0"},
+     {"bf-error-rate", "0.5.0"},
+     {"bf-initial-size", "0.5.0"},
+     {"bf-expansion-factor", "0.5.0"},
      {"search-max-results", "0.5.0"},
      {"search-max-document-text", "0.5.0"}}};
 

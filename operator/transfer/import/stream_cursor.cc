@@ -82,7 +82,7 @@ void StreamCursor::set_exactness() {
 
 Result<Replay::Outcome> StreamCursor::replay(const commands::CommandSpec* spec, Arguments command, size_t bytes) {
   const bool skips_modules = copy_.order().skips_modules;
-  if (commands::writes_module_data(command)) return pass_module_command(command);
+  if (writes_foreign_data(origin_, command)) return pass_module_command(command);
   fetched_.note_stream_at(offset());
   const bool is_fetched = spec != nullptr && fetched_.take(*spec, command, replay_.database(), reached_,
                                                            has_foreign_meaning(origin_, spec, command));

@@ -75,6 +75,7 @@ Status KeySink::module_data(const rdb::ModuleData& data) {
 void Need::add_feature(std::optional<store::Feature> feature) {
   json |= feature == store::Feature::kJson;
   field_expiry |= feature == store::Feature::kFieldExpiry;
+  bloom |= feature == store::Feature::kBloomOrSuggestions;
 }
 
 Status Need::set_catalog(std::string_view encoded) {
@@ -91,6 +92,7 @@ void Need::raise_to(const Need& other) {
   databases = std::max(databases, other.databases);
   json |= other.json;
   field_expiry |= other.field_expiry;
+  bloom |= other.bloom;
   if (other.catalog->stamp() > catalog->stamp()) catalog = other.catalog;
 }
 

@@ -93,6 +93,7 @@ struct Need {
   uint64_t databases = 0;
   bool json = false;  // documents or indexes
   bool field_expiry = false;
+  bool bloom = false;  // or suggestions
   search::CatalogPtr catalog = search::Catalog::empty();
 
   // Of a value, or of a command.

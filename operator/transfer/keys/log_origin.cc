@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "node/commands/dialects.h"
 #include "node/commands/text.h"
 
 namespace guccho::transfer {
@@ -52,6 +53,11 @@ LogOrigin origin_after_field(LogOrigin known, std::string_view name, std::string
   if (name.starts_with("guccho-")) return LogOrigin::kGuccho;
   if (name == "valkey-ver") return LogOrigin::kValkey;
   return name == "redis-ver" && known == LogOrigin::kUnknown ? of_redis(value) : known;
+}
+
+bool writes_foreign_data(LogOrigin origin, Arguments command) {
+  return commands::writes_module_data(command) ||
+         (origin == LogOrigin::kValkey && commands::equals_ignore_case("bf.", command[0].substr(0, 3)));
 }
 
 bool is_json_write(const commands::CommandSpec* spec) {

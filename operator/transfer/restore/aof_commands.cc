@@ -74,7 +74,7 @@ Status AofCommands::add_file(const std::string& path, Spool&& bytes, bool is_las
 }
 
 Status AofCommands::check(Arguments command) {
-  if (commands::writes_module_data(command)) {
+  if (writes_foreign_data(origin_, command)) {
     const std::string_view subject = command.size() > 1 ? command[1] : "";
     if (selection_ != nullptr && !selection_->has_name(subject)) return {};
     if (!skips_modules_)
@@ -132,7 +132,7 @@ Status AofCommands::write_some(Feed& feed, const Run& run, bool only_json) const
     Replay replay(feed);
     replay.set_origin(origin_);
     const auto read = read_aof_commands(file.path, file.bytes, file.whole_size, run, [&](Arguments command) {
-      if (!feed.status() || commands::writes_module_data(command)) return feed.status();
+      if (!feed.status() || writes_foreign_data(origin_, command)) return feed.status();
       const commands::CommandSpec* spec = commands::resolve(command);
       if (only_json && !may_concern_json(spec, command)) return Status();
       return status_of(replay.apply(spec, command, slots));

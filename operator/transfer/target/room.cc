@@ -46,6 +46,8 @@ uint64_t room_within_memory_limit(std::string_view info, bool may_exceed) {
 void read_memory_limits(std::string_view info, Room& room) {
   room.may_exceed_maxmemory = !info_field(info, "guccho_version").starts_with("0.2.");
   room.lacks_json = !room.may_exceed_maxmemory || info_field(info, "guccho_version").starts_with("0.3.");
+  room.lacks_bloom = info_field(info, "replica_lacks_bloom").empty();
+  room.has_replica_without_bloom = info_count(info, "replica_lacks_bloom") != 0;
   room.has_replica_without_json = info_count(info, "replica_lacks_json") != 0;
   room.has_replica_without_field_expiry = info_count(info, "replica_lacks_field_expiry") != 0;
   room.workers = static_cast<uint16_t>(info_count(info, "worker_threads"));
@@ -180,6 +182,11 @@ Status check_room(const Room& room, const Need& need) {
         fmt::format("JsonUnknown: there are JSON documents or indexes, and a replica of {} is not Guccho 0.4.0 "
                     "or later",
                     room.name));
+  }
+  if (need.bloom && (room.lacks_bloom || room.has_replica_without_bloom)) {
+    return fail(
+        fmt::format("TypeUnknown: there are Bloom filters or suggestions, and {}{} is not Guccho 0.5.0 or later",
+                    room.lacks_bloom ? "" : "a replica of ", room.name));
   }
   if (need.field_expiry && room.has_replica_without_field_expiry) {
     return fail(

@@ -21,8 +21,10 @@ struct Room {
   std::optional<uint64_t> free = std::nullopt;  // beside its present data; nullopt: no limit
   bool evicts = false;
   bool lacks_json = false;
+  bool lacks_bloom = false;
   // So the primary refuses the first such value of its shard.
   bool has_replica_without_json = false;
+  bool has_replica_without_bloom = false;
   bool has_replica_without_field_expiry = false;
   uint16_t workers = 1;
   search::CatalogPtr catalog = search::Catalog::empty();

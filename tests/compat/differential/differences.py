@@ -2,8 +2,8 @@
 
 # (title of the case, the step as written, why). redis-server is 7.0; we have the texts of 7.2 and later.
 DELIBERATE = [
-    ("ACL views of a fresh server", "ACL CAT", "json and search came with 8.0"),
-    ("MODULE", "MODULE LIST", "JSON and search are listed as modules, as in 8.0"),
+    ("ACL views of a fresh server", "ACL CAT", "json, search and bloom came with 8.0"),
+    ("MODULE", "MODULE LIST", "JSON, search and Bloom filters are listed as modules, as in 8.0"),
     ("CONFIG GET", "CONFIG GET databases", "redis-server says 16 in a cluster, where it has one"),
     ("CONFIG SET of numbers", "CONFIG SET cluster-node-timeout 0", "a timeout of 0 would fail every node at once"),
     ("CONFIG SET of memory sizes", 'CONFIG SET maxmemory ""', "an empty value is more likely a mistake than a 0"),

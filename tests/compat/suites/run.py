@@ -3,7 +3,7 @@
 cannot pass (exclusions/*.txt). Fails when a test fails that is not listed, or does not fail although it is.
 
   run.py [--server guccho|redis] [--fetch] [--only TEST]... [--list] [NAME...]
-  NAME: redis-py, redis-py-plain, rueidis, go-redis, frameworks, programs, maintenance, sentinel, json, search
+  NAME: redis-py, redis-py-plain, rueidis, go-redis, frameworks, programs, maintenance, sentinel, json, search, filters
 """
 
 import argparse
@@ -14,13 +14,13 @@ import time
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
 
 from compat.suites import documents, frameworks, go_redis, maintenance, programs, redis_py, redis_py_plain  # noqa: E402
-from compat.suites import rueidis, search, sentinel  # noqa: E402
+from compat.suites import filters, rueidis, search, sentinel  # noqa: E402
 from compat.suites.report import Exclusions, Report  # noqa: E402
 from integration.lib.server import KINDS  # noqa: E402
 
 SUITES = {"redis-py": redis_py, "redis-py-plain": redis_py_plain, "rueidis": rueidis, "go-redis": go_redis,
           "frameworks": frameworks, "programs": programs, "maintenance": maintenance, "sentinel": sentinel, "json": documents,
-          "search": search}
+          "search": search, "filters": filters}
 
 
 def main():

@@ -24,8 +24,8 @@ def is_complete(info: dict[str, str]) -> bool:
 
 
 class Ordeal(RouterCase):
-    def table_at(self, port: Callable[[], int]) -> Table:
-        table = Table(port)
+    def table_at(self, port: Callable[[], int], only_released: bool = False) -> Table:
+        table = Table(port, only_released)
         self.addCleanup(table.close)
         table.begin()
         return table

@@ -109,10 +109,12 @@ class Client:
 class Table:
     """`port` gives the router port for the next connection."""
 
-    def __init__(self, port: Callable[[], int]) -> None:
+    def __init__(self, port: Callable[[], int], only_released: bool = False) -> None:
         chosen = os.environ.get("GUCCHO_WORKLOADS", "")
         self.clients = [Client(kind(), port) for kind in WORKLOADS if not chosen or kind.__name__ in chosen.split(",")]
         assert self.clients, f"GUCCHO_WORKLOADS names no workload: {chosen}"
+        self.unreleased = [client.workload for client in self.clients if only_released and not client.workload.is_released]
+        self.clients = [client for client in self.clients if client.workload not in self.unreleased]
 
     @contextlib.contextmanager
     def _side_by_side(self, work: Callable[[Client], object]) -> Iterator[None]:

@@ -1,5 +1,6 @@
 """A workload for each type of value, and for each group of commands on one."""
 
+import itertools
 import json
 from typing import Any
 
@@ -254,3 +255,49 @@ class JsonDocuments(ValueWorkload):
 
     def heavy_reads(self) -> list[Command]:
         return [("JSON.GET", self.key("bulk"), "$..*"), ("JSON.GET", self.key("bulk"), "INDENT", " " * 2, "NEWLINE", "\n")]
+
+
+class BloomFilters(ValueWorkload):
+    """The filters begin so small that they grow several times. With these settings, the first 39,000 steps meet no false positive."""
+
+    groups, value_type, is_released = ("bf",), "bloom", False
+
+    def definitions(self) -> list[Command]:
+        return [("BF.RESERVE", self.key(number), 1e-30, 13) for number in range(SPREAD)]
+
+    def add(self, key: str, number: int) -> list[Command]:
+        return [("BF.INSERT", key, "NOCREATE", "ITEMS", number)]
+
+    def read(self, connection: Connection, key: str) -> Any:
+        numbers = range(int(key.rpartition(":")[2]), self.done + SPREAD, SPREAD)
+        return connection.call("BF.CARD", key), list(itertools.compress(numbers, connection.call("BF.MEXISTS", key, *numbers)))
+
+    def expected(self, numbers: range) -> Any:
+        return len(numbers), list(numbers)
+
+    def heavy_write(self, key: str) -> list[Command]:
+        return [("BF.INSERT", key, "CAPACITY", 3_000_000, "ITEMS", *elements(MANY // 3, 40))]
+
+    def heavy_reads(self) -> list[Command]:
+        return [("BF.MEXISTS", self.key("bulk"), *elements(MANY, 40)), ("BF.SCANDUMP", self.key("bulk"), 1)]
+
+
+class Suggestions(ValueWorkload):
+    groups, value_type, is_released = ("suggestion",), "suggestions", False
+
+    def add(self, key: str, number: int) -> list[Command]:
+        return [("FT.SUGADD", key, f"Größe {number:08}", number + 1, "INCR", "PAYLOAD", number)]
+
+    def read(self, connection: Connection, key: str) -> Any:
+        found = connection.call("FT.SUGGET", key, "GRÖSSE", "WITHSCORES", "WITHPAYLOADS", "MAX", 10**6)
+        scores = (round(float(rank) * 10**0.5) for rank in found[1::3])  # each text is nine characters longer
+        return list(zip(scores, found[2::3], strict=True))
+
+    def expected(self, numbers: range) -> Any:
+        return [(number + 1, b"%d" % number) for number in reversed(numbers)]
+
+    def heavy_write(self, key: str) -> list[Command]:
+        return [("FT.SUGADD", key, f"text {number}", 1, "PAYLOAD", payload) for number, payload in enumerate(elements(5000, 500))]
+
+    def heavy_reads(self) -> list[Command]:
+        return [("FT.SUGGET", self.key("bulk"), "test", "FUZZY", "WITHPAYLOADS", "MAX", MANY)]

@@ -41,6 +41,7 @@ class Workload:
 
     groups: tuple[str, ...] = ()  # of the command table
     value_type = ""  # a folder of node/types
+    is_released = True  # the last release has the feature
 
     def __init__(self) -> None:
         self.name = type(self).__name__

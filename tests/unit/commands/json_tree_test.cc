@@ -120,7 +120,7 @@ TEST_F(JsonTree, ASnapshotHasTheDocumentOfItsCut) {
   keyspace_.free_step(SIZE_MAX);
   EXPECT_EQ(keyspace_.used_bytes(), keyspace_.slot_bytes(key_.slot));
   EXPECT_LE(keyspace_.used_bytes(), sizeof(store::Bucket));
-  EXPECT_EQ(keyspace_.documents(), 0U);
+  EXPECT_EQ(keyspace_.values_with(store::Feature::kJson), 0U);
 }
 
 }  // namespace

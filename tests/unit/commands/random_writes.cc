@@ -83,6 +83,13 @@ const std::vector<WriteFamily> kWriteFamilies = {
       "JSON.ARRAPPEND,%k,%p|JSON.ARRINSERT,%k,%p,%n %j |%j", "JSON.ARRPOP %k %p |%i", "JSON.ARRTRIM %k %p %n -1|%c",
       "JSON.NUMINCRBY|JSON.NUMMULTBY|JSON.NUMPOWBY %k $.list..*|$.1[0] %n", "JSON.STRAPPEND %k $.list..*|$.1[2] \"s\"",
       "JSON.TOGGLE %k $.list..*|$.1[1]"}},
+    {"BF.INSERT %K CAPACITY 1|2|20|30000|300000 ITEMS %E",
+     {},
+     {"BF.ADD %k %o", "BF.ADD %k %e", "BF.MADD %k %o %o %o %e", "BF.INSERT %k CAPACITY 2 |NONSCALING ITEMS %o %o %o",
+      "BF.RESERVE %k 0.01 1|300000 |EXPANSION,32768", "BF.LOADCHUNK %k 9|17|4100|%o 12345678|abc"}},
+    {"FT.SUGADD %K %E %i",
+     {},
+     {"FT.SUGADD %k %e %i |INCR |PAYLOAD,%v", "FT.SUGADD %k %o %i", "FT.SUGDEL %k %e", "FT.SUGDEL %k 1|2|3"}},
 };
 
 std::vector<std::string_view> cut_at(char separator, std::string_view text) {

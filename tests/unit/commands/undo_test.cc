@@ -10,6 +10,7 @@
 #include "node/rdb/dump.h"
 #include "node/rdb/snapshot_writer.h"
 #include "node/store/journal.h"
+#include "node/types/definition.h"
 #include "node/types/hash/hash_value.h"
 #include "node/types/list/list_value.h"
 #include "node/types/set/set_value.h"
@@ -38,6 +39,12 @@ std::vector<Slot> used_slots(const Keyspace& keyspace) {
   return slots;
 }
 
+uint64_t digest_of_dump(const Entry& entry) {
+  const std::unique_ptr<types::Digest> digest = types::definition_of(entry.type()).digest({});
+  digest->add(*rdb::restore(rdb::dump(entry, false)).value().image());
+  return digest->result().value();
+}
+
 // The result does not depend on the encoding, which an undo need not restore.
 uint64_t checksum(const Entry& entry) {
   uint64_t sum = 0;
@@ -63,6 +70,9 @@ uint64_t checksum(const Entry& entry) {
         add(field, hash_bytes(value) + static_cast<uint64_t>(expiry));
       });
       return sum;
+    case store::Type::kBloom:
+    case store::Type::kSuggestions:
+      return digest_of_dump(entry);
     default:
       return hash_bytes(rdb::dump(entry, false));
   }

@@ -109,6 +109,7 @@ TEST(Info, ChoiceOfSections) {
             "# Modules\r\n"
             "module:name=ReJSON,ver=80000,api=1,filters=0,usedby=[],using=[],options=[]\r\n"
             "module:name=search,ver=21020,api=1,filters=0,usedby=[],using=[],options=[]\r\n"
+            "module:name=bf,ver=80000,api=1,filters=0,usedby=[],using=[],options=[]\r\n"
             "\r\n# Cluster\r\ncluster_enabled:1\r\n");
 }
 

@@ -32,7 +32,7 @@ def _arguments_first(a, b):
 
 
 def _built_in_modules(a, b):
-    return a == b"*0\r\n" and b.startswith(b"*2\r\n") and b"ReJSON" in b and b"search" in b
+    return a == b"*0\r\n" and b.startswith(b"*3\r\n") and b"ReJSON" in b and b"search" in b
 
 
 DELIBERATE = [
@@ -44,7 +44,7 @@ DELIBERATE = [
     ("sort", _sort_get, "GET is allowed where all names are in one slot, as later"),
     ("sort_ro", _sort_get, "GET is allowed where all names are in one slot, as later"),
     ("cluster|saveconfig", _refused_in_script, "it waits for the disk, which a script may not"),
-    ("module|list", _built_in_modules, "JSON and search are listed as modules, as in 8.0"),
+    ("module|list", _built_in_modules, "JSON, search and Bloom filters are listed as modules, as in 8.0"),
     ("object|refcount", _shared, "Redis shares the objects of small integers"),
     ("object|encoding", _encoding, "as in the data set (dataset.py), where it is compared in full"),
 ]

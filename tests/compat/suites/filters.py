@@ -1,0 +1,43 @@
+"""The tests of Bloom filters and suggestions of redis-py, in both protocols, and of go-redis, on a router port of 3+3."""
+
+import os
+from typing import Any
+
+from integration.lib.router import routed_cluster
+
+from . import fetch, go_redis, redis_py
+
+Results = dict[str, tuple[str, str]]
+
+
+def prepare() -> None:
+    redis_py.prepare()
+    go_redis.prepare()
+
+
+def run_go(port: int, exclusions: Any) -> Results:
+    folder = go_redis.prepare()
+    fetch.replace(folder, r'(?<=[:"])6379(?=")', {"6379": str(port)}, files=r"^(probabilistic|main)_test\.go$")
+    # With RE_CLUSTER the suite expects one server, and starts no cluster of its own.
+    environment = dict(os.environ, REDIS_VERSION="8.8", RE_CLUSTER="true")
+    results: Results = go_redis.ginkgo(folder, fetch.go_test_program(folder), environment, exclusions, [" bloom "],
+                                       files="--ginkgo.focus-file=/probabilistic_test.go")
+    return results
+
+
+def run_python(port: int, protocol: int, exclusions: Any) -> Results:
+    results: Results = redis_py.run_files(
+        port, redis_py.files_of(["bloom", "search"]), "onlycluster", exclusions, f"--redis-mod-url=redis://localhost:{port}",
+        f"--protocol={protocol}", "-m", "not onlycluster", "-k", "test_bf_ or test_auto_complete")
+    return results
+
+
+def run(_kind: object, exclusions: Any, _only: object = None) -> Results:
+    cluster = routed_cluster(3, 1)
+    try:
+        port = cluster.start().form().servers[0].router_port
+        parts = {"go-redis": run_go(port, exclusions),
+                 **{f"RESP{protocol}": run_python(port, protocol, exclusions) for protocol in (2, 3)}}
+    finally:
+        cluster.remove()
+    return {f"{part} {test}": result for part, tests in parts.items() for test, result in tests.items()}
