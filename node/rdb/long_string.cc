@@ -55,7 +55,11 @@ Result<size_t> LongString::decompress(std::string_view input, size_t most) {
       const size_t back = ((byte(at) & 0x1f) << 8) + byte(at + code - 1) + 1;
       if (back > end) return bad_compression();
       // A run may repeat its own first bytes.
-      for (size_t i = end; i < end + run; ++i) text[i] = text[i - back];
+      if (back == 1) {
+        std::memset(text + end, text[end - 1], run);
+      } else {
+        for (size_t i = end; i < end + run; ++i) text[i] = text[i - back];
+      }
     }
     at += code;
     end += run;

@@ -80,7 +80,11 @@ class Commands(TransferCase):
         self.node.call("BF.RESERVE", "large", 0.01, 1 << 30)
         self.assertLess(self.node.call("MEMORY", "USAGE", "large"), 4 << 20)
         _, header = self.node.call("BF.SCANDUMP", "large", 0)
-        for words, request in (("OOM", ("BF.RESERVE", "f", 0.01, 1 << 30)), ("OOM", ("BF.LOADCHUNK", "f", 1, header)),
+        self.node.call("BF.RESERVE", "sparse", 0.01, 100_000_000)
+        self.node.call("CONFIG", "SET", "maxmemory", "100mb")
+        self.assertIn("maxmemory", str(self.node.ask("BF.RESERVE", "f", 0.01, 100_000_000)))
+        for words, request in (("OOM", ("RESTORE", "f", 0, self.node.call("DUMP", "sparse"))),
+                               ("OOM", ("BF.RESERVE", "f", 0.01, 1 << 30)), ("OOM", ("BF.LOADCHUNK", "f", 1, header)),
                                ("OOM", ("BF.INSERT", "f", "CAPACITY", 1 << 30, "ITEMS", "a")),
                                ("could not create", ("BF.RESERVE", "f", 1e-300, 1 << 30)),
                                ("capacity must be", ("BF.RESERVE", "f", 0.01, (1 << 30) + 1)),

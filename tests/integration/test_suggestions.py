@@ -61,7 +61,7 @@ class Commands(TransferCase):
 
     def test_a_prefix_ignores_case_and_the_form_of_a_letter(self):
         for text, prefix in (("Straße", "STRASS"), ("ΟΔΟΣ Α", "οδος"), ("İstanbul", "is"), ("Москва", "мОс"), ("東京タワー", "東京ﾀ"),
-                             ("Cafe\u0301 noir", "CAFÉ"), ("🙂 smile", "🙂"), ("New York", "new y")):
+                             ("Cafe\u0301 noir", "CAFÉ"), ("🙂 smile", "🙂"), ("New York", "new y"), ("ＡＢ" + "文" * 200, "ab文")):
             self.node.call("FT.SUGADD", "d", text, 1)
             self.assertEqual(self.texts(prefix), [text])
         self.assertEqual((self.texts("Мисква"), self.texts("Мисква", "FUZZY")), ([], ["Москва"]))
@@ -74,6 +74,13 @@ class Commands(TransferCase):
         self.assertEqual((self.texts("a", "TRIM"), self.node.call("TYPE", "d")), (["ad"], "trietype0"))
         self.assertEqual([self.node.call("FT.SUGDEL", "d", text) for text in ("AB", "Ab", "ab", "ac", "ad")], [0, 1, 1, 1, 1])
         self.assertEqual((self.node.call("EXISTS", "d"), self.node.call("FT.SUGLEN", "d"), self.texts("a")), (0, 0, []))
+
+    def test_extreme_scores_keep_the_order(self):
+        for text, score in (("car", 1), ("cart", 4e12), ("card", 3e12), ("cars", 1), ("ab", -1), ("abcd", -1), ("xb", -1)):
+            self.node.call("FT.SUGADD", "d", text, score)
+        self.assertEqual(self.texts("car", "TRIM"), ["car", "cart", "card"])
+        self.node.call("FT.SUGDEL", "d", "cart")
+        self.assertEqual([text for text in self.texts("a", "FUZZY", "MAX", 9) if "b" in text], ["ab", "abcd", "xb"])
 
     def test_bad_input_changes_nothing(self):
         self.node.call("SET", "text", 1)

@@ -6,6 +6,7 @@
 #include "node/commands/room.h"
 #include "node/rdb/format.h"
 #include "node/rdb/input.h"
+#include "node/rdb/modules.h"
 
 namespace guccho::commands {
 namespace {
@@ -37,6 +38,23 @@ uint64_t pass_element(rdb::Input& in, const rdb::TypeInfo& type) {
   return bytes;
 }
 
+// A value exists twice while it is stored. JSON text is parsed and packed besides, and a big object has an index.
+uint64_t pass_module_value(rdb::Input& in) {
+  const rdb::TypeInfo* form = rdb::find_module_form(in.length());
+  const uint64_t copies = form != nullptr && form->module_type == store::Type::kJson ? 4 : 2;
+  uint64_t bytes = 0;
+  for (auto tag = rdb::ModuleTag{in.length()}; tag != rdb::ModuleTag::kEnd; tag = rdb::ModuleTag{in.length()}) {
+    if (tag == rdb::ModuleTag::kString) {
+      bytes += pass_string(in);
+    } else if (tag == rdb::ModuleTag::kDouble) {
+      in.take(sizeof(double));
+    } else {
+      in.length();
+    }
+  }
+  return copies * bytes;
+}
+
 }  // namespace
 
 uint64_t bytes_to_restore(std::string_view payload) {
@@ -44,12 +62,8 @@ uint64_t bytes_to_restore(std::string_view payload) {
   const auto version = static_cast<int>(rdb::Input(payload.substr(payload.size() - kFooterBytes)).little_endian(2));
   rdb::Input in(payload.substr(0, payload.size() - kFooterBytes));
   const rdb::TypeInfo* type = rdb::type_info(in.u8(), version);
-  if (type != nullptr && type->type == static_cast<uint8_t>(rdb::ValueType::kModule)) {
-    in.length();  // the module's ID
-    in.length();  // the tag of a document's string
-    // The text is parsed, packed and stored, and a big object has an index.
-    return payload.size() + 4 * pass_string(in);
-  }
+  if (type != nullptr && type->type == static_cast<uint8_t>(rdb::ValueType::kModule))
+    return payload.size() + pass_module_value(in);
   if (type == nullptr || type->shape == Shape::kUnsupported) return 0;
   if (type->shape == Shape::kTimedPairs || type->shape == Shape::kTimedString) in.take(8);
   const bool single = type->shape == Shape::kOneString || type->shape == Shape::kTimedString;

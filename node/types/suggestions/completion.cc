@@ -4,16 +4,22 @@
 #include <algorithm>
 #include <cmath>
 
+#include "node/base/prefetch.h"
 #include "node/search/text/fold.h"
 
 namespace guccho::suggestions {
 namespace {
 
-constexpr float kRankOfEqualText = 2147483648.0F;
 constexpr float kFactorOfOneEdit = 0.13533528F;
 
 bool is_better(const Completion& a, const Completion& b) {
   return a.rank != b.rank ? a.rank > b.rank : a.suggestion->precedes(*b.suggestion);
+}
+
+// The nodes of a large dictionary are rarely in the cache, and a walk learns late which child it needs.
+void prefetch_children(const Suggestion* node) {
+  prefetch(node->left);
+  prefetch(node->right);
 }
 
 class BestFirst {
@@ -35,6 +41,7 @@ class BestFirst {
     for (const auto& [outer, inner] :
          {std::pair(&Suggestion::left, &Suggestion::right), std::pair(&Suggestion::right, &Suggestion::left)}) {
       for (const Suggestion* node = top->*outer; node != nullptr;) {
+        prefetch_children(node);
         const bool is_in_range = has_prefix(node);
         if (is_in_range) {
           add_single(node);
@@ -51,9 +58,7 @@ class BestFirst {
       const Candidate best = heap_.back();
       heap_.pop_back();
       if (!best.is_subtree) return best;
-      add_single(best.suggestion);
-      add_subtree(best.suggestion->left);
-      add_subtree(best.suggestion->right);
+      open(best.suggestion);
     }
     return std::nullopt;
   }
@@ -67,17 +72,33 @@ class BestFirst {
 
   float rank(float score, uint32_t length) const {
     const uint32_t difference = length > length_ ? length - length_ : length_ - length;
-    return score * factor_ / std::sqrt(static_cast<float>(1 + difference));
+    const float divisor = std::sqrt(static_cast<float>(1 + difference));
+    return score >= 0 ? score * factor_ / divisor : score / factor_ * divisor;
   }
 
   // The first bound is exact where scores or lengths are equal. The second one is closer where both vary.
   float bound(const Suggestion::Bounds& bounds) const {
     constexpr float kRoomForRounding = 1.0001F;
-    if (bounds.max_score <= 0) return 0;
     const uint32_t length = std::max(bounds.min_length, length_);
+    if (bounds.max_score <= 0) return rank(bounds.max_score, length);
     const float gain = std::max(rank(std::sqrt(static_cast<float>(length)), length), factor_);
     const float by_weight = std::max(bounds.max_weight * gain * kRoomForRounding, std::numeric_limits<float>::min());
     return std::min(rank(bounds.max_score, length), by_weight);
+  }
+
+  // Follows the way to the subtree's greatest weight at once, since the heap would mostly choose that way too.
+  void open(const Suggestion* node) {
+    while (node != nullptr) {
+      add_single(node);
+      const auto has_best = [node](const Suggestion* child) {
+        return child != nullptr && child->bounds.max_weight == node->bounds.max_weight;
+      };
+      const Suggestion* next = has_best(node->left) ? node->left : has_best(node->right) ? node->right : nullptr;
+      if (next != nullptr) prefetch_children(next);
+      if (node->left != next) add_subtree(node->left);
+      if (node->right != next) add_subtree(node->right);
+      node = next;
+    }
   }
 
   void add(const Candidate& candidate) {
@@ -156,6 +177,7 @@ std::vector<Completion> complete(const Tree& tree, std::string_view prefix, Tole
     equal = tree.first_after([equal](const Suggestion& each) { return !equal->precedes(each); });
   }
 
+  const ptrdiff_t equal_texts = std::ssize(best);
   BestFirst exact(tree, length, 1);
   exact.add_all_with(folded);
   take_best(exact, count, [&](std::string_view text) { return text == folded; }, best);
@@ -164,7 +186,7 @@ std::vector<Completion> complete(const Tree& tree, std::string_view prefix, Tole
     for (const std::string& edited : edited_prefixes(tree, folded)) fuzzy.add_all_with(edited);
     take_best(fuzzy, count, [&](std::string_view text) { return text.starts_with(folded); }, best);
   }
-  std::ranges::sort(best, is_better);
+  std::sort(best.begin() + equal_texts, best.end(), is_better);
   if (best.size() > count) best.resize(count);
   return best;
 }

@@ -1,8 +1,9 @@
 // Finds the best suggestions for a prefix.
 //
 // The rank of a suggestion is its score, divided by sqrt(1 + D), where its length and the prefix's differ by D
-// characters. A suggestion that equals the prefix counts with the score 2^31. One that needs an edit of the prefix gets
-// e^-2 of its rank. Equal ranks come in the order of their texts, so all copies of a dictionary answer alike.
+// characters. If it needs an edit of the prefix, the divisor is e^2 times as large. A negative score is multiplied
+// instead, so that its rank falls too. Equal ranks come in the order of their texts, so all copies of a dictionary
+// answer alike. A suggestion that equals the prefix comes before all others.
 #pragma once
 
 #include <vector>
@@ -13,6 +14,9 @@ namespace guccho::suggestions {
 
 // The work of a fuzzy search grows with the square of the prefix's length.
 inline constexpr size_t kMaxPrefixBytes = 400;
+
+// Redis shows this rank for a suggestion that equals the prefix.
+inline constexpr float kRankOfEqualText = 2147483648.0F;
 
 struct Completion {
   const Suggestion* suggestion;

@@ -5,18 +5,22 @@
 #include <limits>
 #include <new>
 
+#include "node/base/copy.h"
 #include "node/search/text/fold.h"
 #include "node/search/text/normalize.h"
 
 namespace guccho::suggestions {
 
-// Normalization passes over very long words, so it gets the text word by word.
+// Normalization passes over very long words, so it gets the text word by word, and a long word in pieces.
 std::string fold(std::string_view text) {
+  constexpr size_t kPieceBytes = 240;
   std::string folded;
   while (!text.empty()) {
     const std::string_view word = text.substr(0, text.find(' ', 1));
-    search::append_normalized(word, search::Accents::kKeep, folded);
-    text.remove_prefix(word.size());
+    std::string_view rest = word.size() > kPieceBytes ? word : "";
+    while (!rest.empty() && word.size() - rest.size() < kPieceBytes) search::take_character(rest);
+    search::append_normalized(word.substr(0, word.size() - rest.size()), search::Accents::kKeep, folded);
+    text.remove_prefix(word.size() - rest.size());
   }
   return folded;
 }
@@ -45,7 +49,10 @@ Suggestion* Suggestion::make(std::string_view text, float score, std::string_vie
   made->text_size = text.size() & 0x1fff;
   made->is_folded = folded == text ? 1 : 0;
   char* next = reinterpret_cast<char*>(made + 1);
-  for (const std::string_view part : {text, own_folded, payload}) next = std::ranges::copy(part, next).out;
+  for (const std::string_view part : {text, own_folded, payload}) {
+    copy_bytes(part, next);
+    next += part.size();
+  }
   return made;
 }
 

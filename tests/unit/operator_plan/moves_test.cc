@@ -366,7 +366,7 @@ TEST(ScaleIn, AForgottenNodeThatSetsKeysAsideBecomesAMemberAgain) {
   s.node({3, 1}).set_aside = {{.path = "copy-1.rdb"}};
   const Plan plan = s.run();
   EXPECT_EQ(condition(plan, "ScaleInBlocked").reason, "KeysSetAside");
-  EXPECT_THAT(words(plan), ElementsAre(StartsWith("introduce 3-1 to ")));
+  EXPECT_THAT(words(plan), ElementsAre(StartsWith("introduce 3-1 "), "hold KeysSetAside"));
 }
 
 TEST(ScaleIn, NoShardIsRemovedOnAGuess) {

@@ -53,7 +53,7 @@ bool check_room_for_items(Context& c, const Filter& filter, size_t items) {
       c, growth_for(items, filter.rules(), last.shape, last.bitmap.missing_bytes(), filter.bitmap_bytes()));
 }
 
-// Returns null after an error reply. The whole first layer must fit now, although its pages come later.
+// Returns null after an error reply.
 store::Entry* create(Context& c, const store::KeyRef& key, const Settings& settings, size_t items) {
   const std::optional<Shape> shape = plan_filter(settings);
   if (!shape) {
@@ -61,7 +61,7 @@ store::Entry* create(Context& c, const store::KeyRef& key, const Settings& setti
     return nullptr;
   }
   const uint64_t further_layers = growth_for(items, shape->rules, shape->layers.front(), 0, shape->bytes());
-  if (!commands::check_room(c, shape->bytes() + further_layers)) return nullptr;
+  if (!check_room_for_filter(c, shape->bytes() + further_layers)) return nullptr;
   store::Entry* entry = Editor::create(c.data(), key, *shape);
   c.created(key.bytes);
   return entry;

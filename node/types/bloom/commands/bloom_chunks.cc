@@ -31,7 +31,7 @@ std::string read_chunk(const Bitmap& bitmap, uint64_t offset) {
 void load_header(Context& c, const store::KeyRef& key, std::string_view header) {
   const Result<Shape> shape = decode_header(header);
   if (!shape) return c.reply.error(kBadChunk);
-  if (!commands::check_room(c, shape->bytes())) return;
+  if (!check_room_for_filter(c, shape->bytes())) return;
   Editor::create(c.data(), key, *shape);
   c.created(key.bytes);
   note_change(c);

@@ -4,6 +4,7 @@
 #include <span>
 
 #include "node/commands/context.h"
+#include "node/commands/room.h"
 #include "node/store/entry.h"
 
 namespace guccho::commands::records {
@@ -37,6 +38,14 @@ void mexists(Context& c);
 inline bool check_is_filter(Context& c, const store::Entry* entry) {
   if (entry != nullptr && entry->type() == store::Type::kBloom) return true;
   entry == nullptr ? c.reply.error("ERR not found") : c.wrong_type();
+  return false;
+}
+
+// A new filter takes its pages later, but all of them must fit now. Returns false after an error reply.
+inline bool check_room_for_filter(Context& c, uint64_t bytes) {
+  if (c.config.maxmemory == 0 || bytes <= c.config.maxmemory || c.caller.from_primary)
+    return commands::check_room(c, bytes);
+  c.reply.error("OOM the filter is larger than 'maxmemory'");
   return false;
 }
 

@@ -62,11 +62,12 @@ Result<Query> read_query(std::span<const std::string_view> options) {
   return query;
 }
 
-// TRIM keeps the completions that have at least a tenth of the best rank.
+// TRIM keeps the completions that have at least a tenth of the best rank. Texts that equal the prefix do not count.
 void trim(std::vector<Completion>& completions) {
-  if (completions.empty() || completions.front().rank <= 0) return;
-  const float least = completions.front().rank / 10;
-  std::erase_if(completions, [least](const Completion& each) { return each.rank < least; });
+  const auto best = std::ranges::find_if(completions, [](const auto& each) { return each.rank != kRankOfEqualText; });
+  if (best == completions.end() || best->rank <= 0) return;
+  const auto is_poor = [least = best->rank / 10](const Completion& each) { return each.rank < least; };
+  completions.erase(std::find_if(best, completions.end(), is_poor), completions.end());
 }
 
 }  // namespace
