@@ -97,7 +97,8 @@ class Commands(TransferCase):
         chunks = chunks_of(self.node, "f")
         header = chunks[0][1]
         # These are the total count, the layers, the flags, and the first layer's bytes, bits, count, hashes and exponent.
-        for damaged in (header[:-1], header + b"\0", *(header[:at] + b"\x7f" + header[at + 1:] for at in (0, 8, 12, 20, 28, 36, 60, 72))):
+        changed = [header[:at] + b"\x7f" + header[at + 1:] for at in (0, 8, 12, 20, 28, 36, 60, 72)]
+        for damaged in (header[:-1], header + b"\0", *changed):
             self.assertEqual(str(self.node.ask("BF.LOADCHUNK", "copy", 1, damaged)), "ERR received bad data")
         for cursor, chunk in ((0, "x"), (1, header), (8, "x" * 8), (13, "x" * 12), (9999, "x"), (-(2**63), "x")):
             self.assertRegex(str(self.node.ask("BF.LOADCHUNK", "f", cursor, chunk)), "^ERR (received bad|invalid)")

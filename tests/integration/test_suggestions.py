@@ -60,8 +60,9 @@ class Commands(TransferCase):
                     self.assertAlmostEqual(ranks[text.decode()] / wanted, 1, 5, prefix)
 
     def test_a_prefix_ignores_case_and_the_form_of_a_letter(self):
-        for text, prefix in (("Straße", "STRASS"), ("ΟΔΟΣ Α", "οδος"), ("İstanbul", "is"), ("Москва", "мОс"), ("東京タワー", "東京ﾀ"),
-                             ("Cafe\u0301 noir", "CAFÉ"), ("🙂 smile", "🙂"), ("New York", "new y"), ("ＡＢ" + "文" * 200, "ab文")):
+        for text, prefix in (("Straße", "STRASS"), ("ΟΔΟΣ Α", "οδος"), ("İstanbul", "is"), ("Москва", "мОс"),
+                             ("東京タワー", "東京ﾀ"), ("Cafe\u0301 noir", "CAFÉ"), ("🙂 smile", "🙂"),
+                             ("New York", "new y"), ("ＡＢ" + "文" * 200, "ab文")):
             self.node.call("FT.SUGADD", "d", text, 1)
             self.assertEqual(self.texts(prefix), [text])
         self.assertEqual((self.texts("Мисква"), self.texts("Мисква", "FUZZY")), ([], ["Москва"]))
@@ -84,7 +85,8 @@ class Commands(TransferCase):
 
     def test_bad_input_changes_nothing(self):
         self.node.call("SET", "text", 1)
-        for words, request in (("invalid score", ("FT.SUGADD", "d", "a", "nan")), ("4096 bytes", ("FT.SUGADD", "d", "a" * 4097, 1)),
+        for words, request in (("invalid score", ("FT.SUGADD", "d", "a", "nan")),
+                               ("4096 bytes", ("FT.SUGADD", "d", "a" * 4097, 1)),
                                ("Unknown argument", ("FT.SUGADD", "d", "a", 1, "DECR")),
                                ("Invalid payload", ("FT.SUGADD", "d", "a", 1, "PAYLOAD")),
                                ("WRONGTYPE", ("FT.SUGADD", "text", "a", 1)), ("WRONGTYPE", ("FT.SUGGET", "text", "a")),

@@ -2,7 +2,8 @@
 #include "node/types/bloom/item_hash.h"
 
 #include <bit>
-#include <cstring>
+
+#include "node/base/copy.h"
 
 namespace guccho::bloom {
 namespace {
@@ -16,7 +17,7 @@ constexpr uint32_t kNarrowSeed = 0x9747b28c;
 template <class Word>
 Word take_word(std::string_view& bytes) {
   Word word = 0;
-  std::memcpy(&word, bytes.data(), sizeof word);
+  copy_bytes({bytes.begin(), sizeof word}, &word);
   bytes.remove_prefix(sizeof word);
   return word;
 }

@@ -26,7 +26,7 @@ std::optional<LayerShape> plan_layer(Rules rules, double capacity, double error_
   if (capacity < 1 || error_rate <= 0) return std::nullopt;
   const double bits_per_item = -(std::log(error_rate) / kLn2Squared);
   const double needed_bits = std::max(1.0, capacity * bits_per_item);
-  if (needed_bits > 8.0 * kMaxLayerBytes || capacity > kMaxCount / 2) return std::nullopt;
+  if (needed_bits > 8.0 * kMaxLayerBytes || 2 * capacity > kMaxCount) return std::nullopt;
   LayerShape layer{.capacity = static_cast<uint64_t>(capacity),
                    .bits = static_cast<uint64_t>(needed_bits),
                    .error_rate = error_rate,

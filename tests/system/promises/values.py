@@ -258,7 +258,7 @@ class JsonDocuments(ValueWorkload):
 
 
 class BloomFilters(ValueWorkload):
-    """The filters begin so small that they grow several times. With these settings, the first 39,000 steps meet no false positive."""
+    """The filters begin so small that they grow several times. The first 39,000 steps meet no false positive."""
 
     groups, value_type, is_released = ("bf",), "bloom", False
 
