@@ -4,6 +4,7 @@ import contextlib
 import re
 import threading
 import time
+from collections import Counter
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
@@ -14,6 +15,7 @@ from system.promises.workload import Workload
 
 READERS, DEAF, LEAVING = 4, 12, 8
 PATIENCE = 60
+CHECKSUM_BYTES = 8
 # A query ends at its timeout if it waits for memory so long.
 FULL_NODE = Allowed(".*OOM|Timeout limit", closed_connections=True)
 # Replies that differ from call to call, or that are several for one request. Only clients that do not read send these.
@@ -35,6 +37,13 @@ def ask_until_served(connection: Connection, request: bytes) -> bytes:
             raise ValueError(reply)
         return reply
     return until(served, PATIENCE, f"{request[:80]!r} is served")
+
+
+def differs_only_in_order(request: bytes, reply: bytes, right: bytes) -> bool:
+    """A set has no order, and defragmentation may change the one that it shows. A payload's checksum then changes too."""
+    if b"\r\nDUMP\r\n" in request:
+        return len(reply) == len(right) and (Counter(reply) - Counter(right)).total() <= CHECKSUM_BYTES
+    return sorted(reply.split(b"\r\n")) == sorted(right.split(b"\r\n"))
 
 
 class Storm:
@@ -68,8 +77,7 @@ class Storm:
         with contextlib.suppress(EOFError, ConnectionError), self._connect() as connection:
             for read, right in self._right_replies.items():
                 reply = ask(connection, read)
-                # A set has no order.
-                is_right = reply == right or sorted(reply.split(b"\r\n")) == sorted(right.split(b"\r\n"))
+                is_right = reply == right or differs_only_in_order(read, reply, right)
                 assert is_right or self._is_refusal(reply) or not self._checks_data, f"{read[:80]!r} gave {reply[:200]!r}"
             if self._write:
                 reply = ask(connection, self._write_of(key))
