@@ -2,6 +2,7 @@
 #include "node/config/directives.h"
 
 #include <algorithm>
+#include <array>
 #include <limits>
 #include <vector>
 
@@ -553,19 +554,18 @@ constexpr Refused kRefused[] = {
 constexpr std::string_view kObsolete[] = {"list-max-ziplist-entries", "list-max-ziplist-value",
                                           "lua-replicate-commands"};
 
+// It sorts the names, since comparing all pairs takes more steps than clang allows a constant expression.
 constexpr bool well_formed() {
+  std::array<std::string_view, 2 * std::size(kDirectives)> names;
+  auto end = names.begin();
   for (const Directive& d : kDirectives) {
     if (d.name.empty() || d.help.empty() || d.min > d.max) return false;
     if ((d.kind == Kind::kEnum) != !d.choices.empty()) return false;
-    int uses = 0;
-    for (const Directive& other : kDirectives) {
-      uses += other.name == d.name;
-      uses += other.alias == d.name;
-      if (!d.alias.empty()) uses += other.name == d.alias;
-    }
-    if (uses != 1) return false;
+    *end++ = d.name;
+    if (!d.alias.empty()) *end++ = d.alias;
   }
-  return true;
+  std::sort(names.begin(), end);
+  return std::adjacent_find(names.begin(), end) == end;
 }
 static_assert(well_formed(), "names are unique, ranges and helps are there");
 

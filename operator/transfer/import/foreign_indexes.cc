@@ -8,6 +8,7 @@
 
 #include "node/commands/text.h"
 #include "node/search/catalog/changes.h"
+#include "operator/transfer/attempt.h"
 #include "operator/transfer/import/index_info.h"
 #include "operator/transfer/keys/key_sink.h"
 
