@@ -14,18 +14,20 @@ namespace {
 // closed.
 std::expected<std::vector<std::string>, size_t> join_selectors(std::span<const std::string_view> words) {
   std::vector<std::string> joined;
-  std::optional<size_t> open;
+  bool open = false;
+  size_t opened_at = 0;
   for (size_t i = 0; i < words.size(); ++i) {
     const std::string_view word = words[i];
     if (open) {
       joined.back() += " " + std::string(word);
-      if (word.ends_with(')')) open.reset();
+      if (word.ends_with(')')) open = false;
       continue;
     }
     joined.emplace_back(word);
-    if (word.starts_with('(') && !word.ends_with(')')) open = i;
+    open = word.starts_with('(') && !word.ends_with(')');
+    opened_at = i;
   }
-  if (open) return std::unexpected(*open);
+  if (open) return std::unexpected(opened_at);
   return joined;
 }
 
