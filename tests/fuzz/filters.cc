@@ -1,4 +1,4 @@
-// Bloom filters and suggestions. What a reader accepts must take further writes, and must survive a DUMP unchanged.
+// Bloom filters and suggestions. Each accepted value must be usable, and must survive a DUMP unchanged.
 #include "node/rdb/dump.h"
 #include "node/rdb/load.h"
 #include "node/rdb/modules.h"

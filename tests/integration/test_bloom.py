@@ -59,6 +59,27 @@ class Commands(TransferCase):
         self.assertEqual(bits, [145, bitmap.to_bytes(144, "little")])
         self.assertEqual(struct.unpack("<QIIIQQQd8xIQB", header[1]), (20, 1, 5, 2, 144, 1152, 20, 0.005, 8, 100, 0))
 
+    def test_a_filter_of_an_early_module_uses_the_hash_of_32_bits(self):
+        def murmur_32(item, seed):
+            factor, mask, whole = 0x5BD1E995, 2**32 - 1, len(item) // 4 * 4
+            state = seed ^ len(item)
+            for (word,) in struct.iter_unpack("<I", item[:whole]):
+                word = word * factor & mask
+                state = (state * factor ^ (word ^ word >> 24) * factor) & mask
+            if item[whole:]:
+                state = (state ^ int.from_bytes(item[whole:], "little")) * factor & mask
+            state = (state ^ state >> 13) * factor & mask
+            return state ^ state >> 15
+
+        items, bitmap = [bytes(range(200, 200 + length)) for length in range(10)], 0
+        self.node.call("BF.LOADCHUNK", "f", 1, struct.pack("<QIIIQQQddIQB", 0, 1, 0, 2, 128, 1024, 0, 0.1, 4.8, 4, 200, 10))
+        self.node.call("BF.MADD", "f", *items)
+        for item in items:
+            first = murmur_32(item, 0x9747B28C)
+            for number in range(4):
+                bitmap |= 1 << (first + number * murmur_32(item, first)) % 1024
+        self.assertEqual(chunks_of(self.node, "f")[1][1], bitmap.to_bytes(128, "little"))
+
     def test_a_filter_grows_or_is_full(self):
         self.node.call("BF.INSERT", "grows", "CAPACITY", 4, "ITEMS", *(f"g{n}" for n in range(20)))
         self.assertEqual(self.node.call("BF.INFO", "grows")[1::2], [28, 280, 3, 20, 2])

@@ -49,7 +49,7 @@ class PageWalk final : public store::ValueWalk {
     uint16_t offset;
     uint8_t value;
   };
-  // What is needed to get a page as it was at the cut: the notes, oldest first, or else the copy.
+  // The walk rebuilds a changed page from its notes, oldest first, unless it has the copy.
   struct Kept {
     std::vector<OldByte> notes;
     std::string copy;

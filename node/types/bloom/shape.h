@@ -60,7 +60,7 @@ struct Shape {
   uint64_t bytes() const;
 };
 
-// What a command may say about a new filter.
+// The settings of a new filter come from its command, or else from the bf-* directives.
 struct Settings {
   uint64_t capacity = 0;
   double error_rate = 0;

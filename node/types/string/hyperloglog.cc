@@ -8,6 +8,8 @@
 #include <cstring>
 #include <limits>
 
+#include "node/base/murmur.h"
+
 namespace guccho::store {
 namespace {
 
@@ -17,28 +19,9 @@ constexpr size_t kZeroMax = 64;
 constexpr size_t kXZeroMax = 16384;
 constexpr size_t kValMax = 4;
 
-// MurmurHash64A (A. Appleby, public domain), with the seed of Redis.
 uint64_t hash(std::string_view bytes) {
-  constexpr uint64_t kMultiplier = 0xc6a4a7935bd1e995ULL;
-  constexpr uint64_t kSeed = 0xadc83b19ULL;
-  uint64_t h = kSeed ^ (bytes.size() * kMultiplier);
-  while (bytes.size() >= 8) {
-    uint64_t k;
-    std::memcpy(&k, bytes.data(), sizeof k);
-    k *= kMultiplier;
-    k ^= k >> 47;
-    k *= kMultiplier;
-    h = (h ^ k) * kMultiplier;
-    bytes.remove_prefix(8);
-  }
-  if (!bytes.empty()) {
-    uint64_t tail = 0;
-    std::memcpy(&tail, bytes.data(), bytes.size());
-    h = (h ^ tail) * kMultiplier;
-  }
-  h ^= h >> 47;
-  h *= kMultiplier;
-  return h ^ (h >> 47);
+  constexpr uint64_t kSeedOfRedis = 0xadc83b19ULL;
+  return murmur_hash_64a(bytes, kSeedOfRedis);
 }
 static_assert(std::endian::native == std::endian::little);
 

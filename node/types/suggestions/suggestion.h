@@ -19,7 +19,7 @@ float to_score(double number);
 
 // One allocation holds these fields, the text, the folded text if it differs, and the payload.
 struct Suggestion {
-  // What a search must know about all suggestions of a subtree.
+  // From these bounds a search computes the best rank that a node's subtree can have.
   struct Bounds {
     float max_score;
     float max_weight;  // of score / sqrt(length)
