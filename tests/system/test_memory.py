@@ -23,7 +23,7 @@ from integration.lib.wait import until
 from system.cgroup import MIB, MemoryGroup
 from system.isolation import run
 from system.memory_load import NOISE, Load
-from system.promises.storm import FULL_NODE, Storm
+from system.promises.storm import FULL_NODE, Storm, count_clients
 from system.promises.table import Allowed, Table
 
 RUNS_ALONE = True  # it takes both processors and the disk
@@ -295,8 +295,7 @@ class Everything(Limited):
         for client in table.clients if keeps_keys else []:
             assert not client.problem, f"{client.workload.name} {client.problem}"
         table.close()
-        until(lambda: all(int(server.info("clients")["connected_clients"]) < 100 for server in self.entries), PATIENCE,
-              "the clients of the storms have gone")
+        until(lambda: all(count_clients(server) < 100 for server in self.entries), PATIENCE, "the storms' clients have gone")
         with Connection(self.primary.router_port, timeout=PATIENCE) as connection:
             until(lambda: connection.call("FLUSHALL") and time.sleep(1) is None and connection.call("DBSIZE") == 0, PATIENCE,
                   "the last writes of those clients are flushed too")

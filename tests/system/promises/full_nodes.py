@@ -9,7 +9,7 @@ from integration.lib.slots import names_in
 from integration.lib.wait import until
 from system.cgroup import MIB, MemoryGroup
 from system.promises.ordeal import Ordeal, info_at, is_complete
-from system.promises.storm import FULL_NODE, Storm
+from system.promises.storm import FULL_NODE, Storm, count_clients
 from system.promises.workload import NOISE
 
 LIMIT = 128 * MIB
@@ -78,6 +78,7 @@ class FullNodes(Ordeal):
         with Connection(entry) as connection:
             connection.call("SET", "bystander", "served")
         tags = [names_in(0, 8191, 64), names_in(8192, 16383, 64)]
+        most_clients = count_clients(cluster.servers[0]) + 2  # the node may not have seen yet that a closed one has gone
         for client in table.clients:
             with self.subTest(client.workload.name):
                 storm = Storm(client.workload, lambda: entry)
@@ -88,8 +89,7 @@ class FullNodes(Ordeal):
                 finally:
                     self.assertEqual([server.group.kills() for server in cluster.servers], [0, 0], "the kernel has ended a node")
                     client.take_turn(FULL_NODE)
-                    until(lambda: all(int(server.info("clients")["connected_clients"]) < 60 for server in cluster.servers), 20,
-                          "the clients have gone")
+                    until(lambda: count_clients(cluster.servers[0]) <= most_clients, 20, "the storm's clients have gone")
                     storm.remove_writes()
                     storm.remove_bulk()
                     for server in cluster.servers:

@@ -9,6 +9,7 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
 from integration.lib.resp import Connection, ReplyError, encode
+from integration.lib.server import Server
 from integration.lib.wait import until
 from system.promises.table import Allowed
 from system.promises.workload import Workload
@@ -44,6 +45,11 @@ def differs_only_in_order(request: bytes, reply: bytes, right: bytes) -> bool:
     if b"\r\nDUMP\r\n" in request:
         return len(reply) == len(right) and (Counter(reply) - Counter(right)).total() <= CHECKSUM_BYTES
     return sorted(reply.split(b"\r\n")) == sorted(right.split(b"\r\n"))
+
+
+def count_clients(server: Server) -> int:
+    """Without the links of other nodes' routers, which keep many idle ones for their next queries."""
+    return sum(b" lib-name=guccho-router " not in line for line in server.call("CLIENT", "LIST").splitlines())
 
 
 class Storm:
