@@ -52,6 +52,8 @@ class Input {
     return static_cast<int64_t>(little_endian(n) << shift) >> shift;
   }
   uint8_t u8() { return static_cast<uint8_t>(little_endian(1)); }
+  // The next byte stays unread. Zero if there is none.
+  uint8_t peek_u8() const { return whole() && position_ < bytes_.size() ? static_cast<uint8_t>(bytes_[position_]) : 0; }
   // A plain length; a special encoding is an error here.
   uint64_t length();
   // In any encoding.

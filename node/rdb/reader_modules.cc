@@ -19,7 +19,7 @@ std::string module_type_name(uint64_t id) {
 
 // Reads the head of a string, and returns the number of bytes that follow it.
 uint64_t read_string_head(Input& in) {
-  const uint8_t first = Input(in).u8();
+  const uint8_t first = in.peek_u8();
   if ((first >> 6) != 3) return in.length();
   const auto encoding = static_cast<StringEncoding>(in.u8() & 0x3f);
   if (encoding < StringEncoding::kLzf) return uint64_t{1} << static_cast<int>(encoding);
@@ -79,7 +79,7 @@ Status Reader::read_module_field(Input& in) {
   }
   const auto tag = static_cast<ModuleTag>(in.length());
   if (!in.whole()) return {};
-  const bool is_plain_string = tag == ModuleTag::kString && (Input(in).u8() >> 6) != 3;
+  const bool is_plain_string = tag == ModuleTag::kString && (in.peek_u8() >> 6) != 3;
   uint64_t content = 0;
   switch (tag) {
     case ModuleTag::kEnd:

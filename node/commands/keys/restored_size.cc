@@ -17,7 +17,7 @@ using rdb::Shape;
 uint64_t pass_string(rdb::Input& in) {
   constexpr uint8_t kCompressed = 0xc0 | static_cast<uint8_t>(rdb::StringEncoding::kLzf);
   constexpr uint64_t kMostExpansion = 264;  // the reader refuses more
-  const uint8_t first = rdb::Input(in).u8();
+  const uint8_t first = in.peek_u8();
   if (first < 0xc0) return kElementOverhead + in.plain_string().value_or("").size();
   if (first != kCompressed) return kElementOverhead + in.string().size();
   in.u8();

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <optional>
 
 #include "node/base/prefetch.h"
 #include "node/search/text/fold.h"
