@@ -151,6 +151,11 @@ class Files(RestoreCase):
             "ReJSON-RL", self.start("restore", "--from", self.place(content), "--to", uri(self.node), "--match", "d*").error()
         )
 
+    def test_bloom_commands_of_valkey_are_refused_since_its_filters_have_another_hash(self):
+        self.expect_refused(rdb(b"\xfa" + text(b"valkey-ver") + text(b"9.1.0")) + aof("BF.ADD f a"), '"BF.ADD" of "f"')
+        self.restore(rdb(b"\xfa" + text(b"redis-ver") + text(b"8.0.0")) + aof("BF.ADD f a")).result()
+        self.assertEqual(self.node.call("BF.EXISTS", "f", "a"), 1)
+
     def test_json_commands_keep_the_meaning_that_their_server_gave_them(self):
         def of(field, version, *lines):
             return rdb(b"\xfa" + text(field) + text(version)) + aof(*lines)
