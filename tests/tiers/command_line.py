@@ -28,6 +28,7 @@ def _parse(tiers: Sequence[Tier], words: Sequence[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="./dev test", description=__doc__, epilog=f"tiers: {', '.join(names)}",
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--changed", action="store_true", help="leave out each tier that has passed with its present inputs")
+    parser.add_argument("--full", action="store_true", help="run the tiers at full length, as a part of all")
     parser.add_argument("--failed", action="store_true", help="run the tests that failed or were not reached")
     parser.add_argument("--repeat", type=int, default=1, metavar="N", help="run the tests that FILTER names N times")
     parser.add_argument("--seed", type=int, metavar="N", help="give the random tests the seed N in place of their fixed ones")
@@ -35,11 +36,12 @@ def _parse(tiers: Sequence[Tier], words: Sequence[str]) -> argparse.Namespace:
     parser.add_argument("--list", action="store_true", help="print the stages that would run, and run nothing")
     parser.add_argument("words", nargs="*", metavar="TIER|FILTER")
     arguments = parser.parse_intermixed_args(words)
-    arguments.full_length = "all" in arguments.words
+    every_tier = "all" in arguments.words
+    arguments.full_length = every_tier or arguments.full
     arguments.ci = "ci" in arguments.words
     gate = arguments.ci or "gate" in arguments.words
     arguments.tiers = [tier for tier in tiers
-                       if arguments.full_length or tier.name in arguments.words or (gate and tier.when is When.GATE)]
+                       if every_tier or tier.name in arguments.words or (gate and tier.when is When.GATE)]
     arguments.filters = [word for word in arguments.words if word not in names]
     if arguments.repeat < 1:
         parser.error("--repeat needs a number of 1 or more")
@@ -47,6 +49,8 @@ def _parse(tiers: Sequence[Tier], words: Sequence[str]) -> argparse.Namespace:
         parser.error("--seed needs a number of 1 or more, and takes no --changed")
     if arguments.ci and (len(arguments.words) > 1 or arguments.changed):
         parser.error("ci takes no other tier, no filter and no --changed")
+    if arguments.full and (arguments.ci or arguments.failed or arguments.changed):
+        parser.error("--full takes no ci, no --failed and no --changed")
     if arguments.minutes is not None and not arguments.ci:
         parser.error("--minutes is for ci")
     if arguments.failed and (arguments.words or arguments.changed):

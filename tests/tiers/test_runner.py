@@ -207,6 +207,10 @@ class Runner(SmallProject):
         self.assertEqual(self.run_with("--failed", status=1), ["goal", "goal"])
         self.assertRegex("".join(self.list_with_causes()), r"test_some.py:\d+: expect_in_time.*GoalMissed: it: 2.50 s")
 
+    def test_a_part_of_all_holds_a_figure_to_its_goal_too(self):
+        self.write("broken/time")
+        self.assertEqual(self.run_with("--full", "deep", status=1), sorted([*DEEP, "goal"]))
+
     def test_a_missed_goal_hides_no_wrong_value(self):
         self.write("tests/some/test_rare.py", RARE_FAULTS)
         self.run_with("test_rare", status=1)
@@ -225,5 +229,5 @@ class Runner(SmallProject):
 
     def test_wrong_options_are_refused_before_anything_runs(self):
         for words in (["--repeat", "3"], ["--repeat", "0", "x"], ["--failed", "deep"], ["--changed", "deeep"], ["--fast"],
-                      ["ci", "deep"], ["--minutes", "5"], ["--seed", "0"], ["--seed", "2", "--changed"]):
+                      ["ci", "deep"], ["--minutes", "5"], ["--seed", "0"], ["--seed", "2", "--changed"], ["--full", "ci"]):
             self.assertEqual(self.run_with(*words, status=2), [])
