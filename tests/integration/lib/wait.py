@@ -14,7 +14,7 @@ class Timeout(AssertionError):
 
 def until(condition, seconds, what):
     """Polls condition() until it returns something true, and returns that. A lost
-    connection and LOADING count as "not yet"."""
+    connection, LOADING and CLUSTERDOWN count as "not yet"."""
     deadline = time.monotonic() + seconds
     while True:
         try:
@@ -22,8 +22,8 @@ def until(condition, seconds, what):
         except (OSError, EOFError, LookupError, ValueError, RuntimeError) as error:
             seen, shown = None, repr(error)
         except ReplyError as error:
-            # A node that takes over a data set answers most commands so, as redis-server does.
-            if not str(error).startswith("LOADING"):
+            # A node that takes over a data set, or has just started, answers most commands so, as redis-server does.
+            if not str(error).startswith(("LOADING", "CLUSTERDOWN")):
                 raise
             seen, shown = None, repr(error)
         else:
