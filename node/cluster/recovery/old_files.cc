@@ -15,6 +15,14 @@
 #include "node/timelines/comparison.h"
 
 namespace guccho::cluster {
+namespace {
+
+// The restart began a new timeline, the last in `files`. A copy on it has only what this primary has sent since then.
+bool has_synced_since_restart(const TimelineHistory& copy, const TimelineHistory& files) {
+  return std::ranges::count(copy.timelines, files.timelines.back().name, &timelines::Timeline::name) != 0;
+}
+
+}  // namespace
 
 Recovery::CompleteFiles* Recovery::complete_files() {
   if (auto* asking = std::get_if<AskingReplicas>(&state_)) return asking;
@@ -32,18 +40,18 @@ void Recovery::set_asking(bool is_asking) {
   step_->changed(Urgency::kNow);
 }
 
-// True if the replica has every write in the files, plus later writes from before this primary restarted. The restart
-// began a new timeline, the last in `files`. A replica on that timeline does not count, since it has synced after the
-// restart.
+// True if the replica has every write in the files, plus later writes from before this primary restarted.
 bool Recovery::continues_files(const Node& replica, const TimelineHistory& files) const {
   const TimelineHistory& copy = replica.told.copy;
-  return std::ranges::count(copy.timelines, files.timelines.back().name, &timelines::Timeline::name) == 0 &&
+  return !has_synced_since_restart(copy, files) &&
          timelines::compare(copy, files).relation == timelines::Relation::kContains &&
          timelines::bytes_only_in(copy, files) > 0;
 }
 
 bool Recovery::beats_files(const Node& replica, const TimelineHistory& files) const {
   const TimelineHistory& copy = replica.told.copy;
+  // A slot move can make this primary write before it serves clients.
+  if (has_synced_since_restart(copy, files)) return false;
   if (copy_->origin_of(files, *self_) == Origin::kForeign)
     return copy_->origin_of(copy, *self_) == Origin::kShard && copy.last_write > ReplOffset();
   if (continues_files(replica, files) || timelines::is_far_ahead(copy, files)) return true;

@@ -113,6 +113,32 @@ TEST(Rollback, WhatAPrimaryLogsWhileItWaitsDoesNotMakeItsFilesNewer) {
   EXPECT_TRUE(f.run_until([&] { return f.owner(1, 0) == kItsReplica; }));
 }
 
+TEST(Rollback, WhatAPrimarySendsBeforeItServesDoesNotMakeItsFilesOlder) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  Fabric::Peer& primary = f.peers[kFirstPrimary];
+  Fabric::Peer& replica = f.peers[kItsReplica];
+  for (Fabric::Peer* peer : {&primary, &replica}) {
+    peer->history = TimelineHistory::of_new_data(TimelineName(1));
+    write_up_to(*peer, 100);
+  }
+  f.run(Millis{2000});
+
+  f.kill(kItsReplica);
+  f.kill(kFirstPrimary);
+  primary.history.branch(TimelineName(2), ReplOffset(100));
+  f.start(kFirstPrimary, DatasetLoaded::Outcome::kComplete);
+  f.start(kItsReplica, DatasetLoaded::Outcome::kComplete);
+  f.run(Millis{500});
+  ASSERT_FALSE(f.view(kFirstPrimary).cluster_ok);
+  write_up_to(primary, 200);
+  replica.history = primary.history;
+  write_up_to(replica, 200);
+  f.run(Millis{5000});
+  EXPECT_FALSE(f.logged(kFirstPrimary, "FilesOutdated"));
+  EXPECT_EQ(f.owner(1, 0), kFirstPrimary);
+}
+
 TEST(Rollback, APrimaryThatWaitsForItsReplicaMovesNoSlots) {
   Fabric f;
   ASSERT_TRUE(f.form(3, 1));
