@@ -22,11 +22,15 @@ struct Voters {
   bool lack_majority_without(size_t gone) const { return (total - gone) * 2 <= total; }
 };
 
-// A list of one or two voters needs no order, unless it had not admitted this primary yet when its voters ended.
+// A list of one or two voters needs no order, since a primary on it goes on alone. This is a list that lost a voter
+// before it had admitted such a primary.
 bool is_orphaned(const Picture& picture, const Member& holder) {
   const ElectorateView& view = holder.status->electorate;
-  return view.version != 0 && picture.owns_slots(holder.id) &&
-         std::ranges::none_of(view.voters, [&](const NodeId& id) { return picture.by_id(id) != nullptr; });
+  if (view.version == 0 || !picture.owns_slots(holder.id)) return false;
+  const auto is_missing = [&](const NodeId& id) { return picture.by_id(id) == nullptr; };
+  const auto is_primary = [&](const NodeId& id) { return picture.owns_slots(id); };
+  return std::ranges::all_of(view.voters, is_missing) ||
+         (std::ranges::any_of(view.voters, is_missing) && std::ranges::none_of(view.voters, is_primary));
 }
 
 // By the newest list that a remembered node holds. A new node knows no voters yet.

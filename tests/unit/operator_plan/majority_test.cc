@@ -128,6 +128,17 @@ TEST(Majority, APrimaryGetsANewListWhenTheOnlyVoterHasEnded) {
   EXPECT_THAT(std::get<Failover>(plan.steps[0]).proof.value_or(ProofOfDeath()).ended_voters, ElementsAre(s.id({0, 1})));
 }
 
+TEST(Majority, APrimaryGetsANewListWhenOneOfTwoOtherVotersHasEnded) {
+  Scene s = without(1, 2, {{0, 1}});
+  for (auto& [place, node] : s.observed.nodes) node.electorate = {.version = 4, .voters = {s.id({0, 1}), s.id({0, 2})}};
+  const Plan plan = s.run();
+  ASSERT_FALSE(plan.steps.empty());
+  EXPECT_THAT(std::get<Failover>(plan.steps[0]).proof.value_or(ProofOfDeath()).ended_voters, ElementsAre(s.id({0, 1})));
+
+  for (auto& [place, node] : s.observed.nodes) node.electorate.voters = {s.id({0, 0}), s.id({0, 1})};
+  EXPECT_THAT(s.run().steps, IsEmpty()) << "a primary on the list goes on alone";
+}
+
 TEST(Majority, APersonDecidesWithoutFullProof) {
   Scene deleted = without_two_primaries();
   deleted.observed.world.ended.push_back(
