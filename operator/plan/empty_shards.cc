@@ -64,6 +64,7 @@ std::vector<const Member*> to_forget(const Picture& picture, const Member& leavi
 
 // Whether a node outside the shard follows this one, or knows of a node that does.
 bool is_followed(const Picture& picture, const Member& leaving) {
+  if (has_known_follower(picture, leaving)) return true;
   if (picture.seen_following(leaving.id) == nullptr) return false;
   return std::ranges::any_of(picture.members, [&](const Member& viewer) {
     if (!viewer.answers() || viewer.place.shard == leaving.place.shard) return false;

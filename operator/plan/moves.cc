@@ -274,7 +274,9 @@ std::optional<Obstacle> Mover::unfit(const Party& party) const {
   if (member.status->awaiting_data) return because("WithoutData", "waits for a replica to take over", false);
   if (member.status->role != Role::kPrimary) return because("RoleChanges", "is becoming a replica", true);
   // Its place goes, since fewer replicas are asked for or the world takes it away. Its role moves first.
-  if ((!member.wanted && party.stays) || (member.instance && member.instance->evicting))
+  // A primary without slots can hand no role over, so it takes its first slots before that.
+  const bool needs_first_slots = !picture_.owns_slots(member.id) && !picture_.followers(member.id).empty();
+  if ((!member.wanted && party.stays && !needs_first_slots) || (member.instance && member.instance->evicting))
     return because("RoleChanges", "hands its role to a replica that stays", true);
   return std::nullopt;
 }

@@ -215,7 +215,7 @@ void introduce(const Picture& picture, Draft& draft) {
     for (const Member& other : picture.members) {
       // One that is about to leave but owns slots has to be heard, or it could not hand them over.
       const bool needed = other.wanted || picture.owns_slots(other.id) || is_vote_missed(picture, other) ||
-                          awaits_recovery(picture, other);
+                          awaits_recovery(picture, other) || has_known_follower(picture, other);
       if (!needed || !may_meet(picture, other) || other.place == viewer.place || !other.instance) continue;
       const bool stranger = &viewer == hub ? !acquainted(picture, viewer, other) : cut_off(picture, *hub, viewer, other);
       if (!stranger && !looks_elsewhere(picture, viewer, other)) continue;

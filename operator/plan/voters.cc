@@ -32,6 +32,13 @@ bool is_left_behind(const Picture& picture, const Member& member) {
   });
 }
 
+bool has_known_follower(const Picture& picture, const Member& leaving) {
+  const auto is_known = [&](const Member* follower) {
+    return std::ranges::any_of(picture.knowing(follower->id), &Member::wanted);
+  };
+  return leaving.answers() && std::ranges::any_of(picture.followers(leaving.id), is_known);
+}
+
 bool is_vote_missed(const Picture& picture, const Member& leaving) {
   if (leaving.wanted || !leaving.answers() || is_left_behind(picture, leaving)) return false;
   return std::ranges::any_of(picture.members, [&](const Member& viewer) {

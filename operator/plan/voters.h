@@ -20,6 +20,10 @@ VoterGroups voter_groups(const Picture& picture);
 // nobody.
 bool is_left_behind(const Picture& picture, const Member& member);
 
+// Whether a node that the cluster still knows follows this leaving one. A replica cannot forget its primary, so as the
+// proposer it would never take that primary off the list.
+bool has_known_follower(const Picture& picture, const Member& leaving);
+
 // Whether another voter has ended while a scale-in made some nodes forget this one, so that there is no majority
 // without it. Those nodes must meet it again.
 bool is_vote_missed(const Picture& picture, const Member& leaving);

@@ -369,6 +369,29 @@ TEST(ScaleIn, AForgottenNodeThatSetsKeysAsideBecomesAMemberAgain) {
   EXPECT_THAT(words(plan), ElementsAre(StartsWith("introduce 3-1 "), "hold KeysSetAside"));
 }
 
+TEST(ScaleIn, AForgottenNodeThatBecameThePrimaryOfAMemberIsIntroducedAgain) {
+  Scene s = shrinking(4, 3);
+  divide(s);
+  for (auto& [place, node] : s.observed.nodes) {
+    if (place.shard != 3) std::erase_if(peers_of(node), [&](const PeerView& p) { return p.id == s.id({3, 0}); });
+  }
+  EXPECT_THAT(words(s.run()), Contains(StartsWith("introduce 3-0 ")));
+}
+
+TEST(ScaleIn, ALeavingPrimaryWithoutSlotsTakesSomeSoThatItCanHandItsRoleOver) {
+  Scene s = growing(3, 4, 2);
+  s.desired.spec.replicas_per_primary = 1;
+  for (int ordinal = 0; ordinal < 3; ++ordinal) {
+    NodeStatus& node = s.node({3, ordinal});
+    node.role = ordinal == 2 ? Role::kPrimary : Role::kReplica;
+    node.primary = ordinal == 2 ? NodeId() : s.id({3, 2});
+  }
+  s.refresh_views();
+  const std::vector<MoveSlots> moves = moves_of(s.run());
+  ASSERT_FALSE(moves.empty());
+  EXPECT_EQ(moves[0].target.place, (InstanceId{3, 2}));
+}
+
 TEST(ScaleIn, NoShardIsRemovedOnAGuess) {
   struct Case {
     const char* reason;
