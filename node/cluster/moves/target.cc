@@ -113,9 +113,20 @@ Answer SlotMoves::handle(const request::EndArrival& r) {
 // The peer can only say so if the voters have accepted the claim.
 void SlotMoves::on_own_slots(const bus::UpdateBody& body) {
   if (!has_offered_claim() || !self_->is_primary() || body.config_epoch <= self_->config_epoch) return;
-  const SlotSet slots = arrival().slots;
+  SlotSet slots = arrival().slots;
   if (body.slots == nullptr || !body.slots->intersects(slots)) return;
-  slots_->receive(slots, body.config_epoch);
+  if (availability_->served_until()) {
+    slots_->receive(slots, body.config_epoch);
+  } else {
+    // This node may have started from old files. In the newer epoch it would take back each slot that it has given
+    // away since, so it keeps only the slots that the peer lists too.
+    SlotSet kept = slots;
+    if (const auto owned = slots_->of(*self_)) kept |= *owned;
+    kept &= *body.slots;
+    leftovers_->withdraw_proof(SlotSet(slots) -= kept);
+    slots &= kept;
+    slots_->resume({.config_epoch = body.config_epoch, .node = body.node, .slots = std::make_shared<SlotSet>(kept)});
+  }
   step_->notice(fmt::format("Slots {} are this node's now, in epoch {}", slots.str(), body.config_epoch.value));
   leftovers_->note_received(slots);
   end_arrival(slots);

@@ -67,6 +67,38 @@ TEST(Rollback, APrimaryDoesNotTakeBackTheSlotsThatItGaveAwayAfterItsSnapshot) {
   for (const size_t node : {0U, 1U, 2U}) EXPECT_EQ(f.owner(node, given.value), 1U) << node;
 }
 
+TEST(Rollback, ASnapshotFromTheMiddleOfAnArrivalTakesNoSlotsBackEither) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  f.run(Millis{2000});
+  Fabric::Peer& peer = f.peers[kFirstPrimary];
+  ASSERT_EQ(f.request(1, request::LeaveSlots{only(kSlotOfSecondPrimary), f.id(kFirstPrimary)}), kConfirmedSwitch);
+  ASSERT_EQ(f.request(kFirstPrimary, request::ExpectSlots{only(kSlotOfSecondPrimary), f.id(1)}), "OK");
+  const std::pair snapshot(peer.conf, peer.own);
+  const auto hand_over = [&f](size_t from, size_t to, size_t its_replica) {
+    const bus::Claim claim =
+        parse_claim(f.request(to, request::OfferClaim{{f.id(its_replica)}})).value_or(bus::Claim());
+    f.step(from, ClientRequest{RequestId(100'000), request::HandOver{claim}});
+    f.run(Millis{2000});
+  };
+  hand_over(1, kFirstPrimary, kItsReplica);
+  const Slot given(5);
+  ASSERT_EQ(f.request(kFirstPrimary, request::LeaveSlots{only(given), f.id(1)}), kConfirmedSwitch);
+  ASSERT_EQ(f.request(1, request::ExpectSlots{only(given), f.id(kFirstPrimary)}), "OK");
+  hand_over(kFirstPrimary, 1, 4);
+  ASSERT_TRUE(f.request(kFirstPrimary, request::BumpEpoch{}).starts_with("BUMPED"));
+  f.run(Millis{1000});
+
+  f.kill(kFirstPrimary);
+  std::tie(peer.conf, peer.own) = snapshot;
+  f.partition({1, 4});
+  f.start(kFirstPrimary);
+  f.run(Millis{300});
+  f.partition({});
+  f.run(Millis{3000});
+  for (const size_t node : {0U, 1U, 2U}) EXPECT_EQ(f.owner(node, given.value), 1U) << node;
+}
+
 TEST(Rollback, APrimaryLearnsOfTheSlotsThatItGotAfterItsSnapshot) {
   Fabric f;
   ASSERT_TRUE(f.form(3, 1));
