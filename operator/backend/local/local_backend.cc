@@ -108,8 +108,13 @@ Result<std::vector<PlaceFacts>> read_places(const StateDir& state, const auto& i
   for (const InstanceId id : *places) {
     if (!is_wanted(id)) continue;
     auto facts = state.facts(id);
-    if (!facts) return std::unexpected(facts.error());
-    out.push_back(std::move(*facts));
+    if (facts) {
+      out.push_back(std::move(*facts));
+      continue;
+    }
+    // The operator may have deleted the place since it was listed.
+    const auto left = state.places();
+    if (!left || std::ranges::binary_search(*left, id)) return std::unexpected(facts.error());
   }
   return out;
 }

@@ -9,6 +9,7 @@
 #include <sys/socket.h>
 
 #include <algorithm>
+#include <thread>
 
 #include "node/supervise/files.h"
 #include "operator/backend/local/local_store.h"
@@ -114,6 +115,18 @@ TEST_F(LocalBackendTest, APlaceWhoseMakerDiedHalfWayIsMissingUntilItIsMade) {
   EXPECT_EQ(observe().find(kSecond), nullptr) << "else nobody would go on with it";
   ASSERT_EQ(ensure(2), Answer::accepted());
   EXPECT_TRUE(runs(kSecond));
+}
+
+TEST_F(LocalBackendTest, AnObserverPassesOverPlacesThatAreDeletedMeanwhile) {
+  constexpr int kPlaces = 40;
+  for (int shard = 0; shard < kPlaces; ++shard) ASSERT_TRUE(state().write_place({shard, 0}, {.host = "127.0.0.1"}));
+  const std::jthread deleter([&] {
+    for (int shard = kPlaces - 1; shard >= 0; --shard) EXPECT_TRUE(state().delete_place({shard, 0}));
+  });
+  do {
+    const Result<World> world = observe_only(state());
+    ASSERT_TRUE(world) << world.error().text;
+  } while (!state().places()->empty() && !HasFailure());
 }
 
 TEST_F(LocalBackendTest, NeverRemovesOrRestartsByEnsuring) {
