@@ -25,8 +25,8 @@ endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   # Only for fuzzing; which warnings there are is g++'s to say.
   target_compile_options(guccho_flags INTERFACE -Wno-error)
-elseif(GUCCHO_SANITIZE)
-  # g++ 12 takes instrumented code of <regex> and <functional> for uses of uninitialized values.
+elseif(GUCCHO_SANITIZE OR CMAKE_BUILD_TYPE STREQUAL "Debug")
+  # g++ 12 finds false uses of uninitialized values: in instrumented code of <regex> and <functional>, and at -O1 in std::optional.
   target_compile_options(guccho_flags INTERFACE -Wno-maybe-uninitialized)
 endif()
 

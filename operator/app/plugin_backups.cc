@@ -14,6 +14,7 @@
 #include "operator/backend/kubernetes/metadata.h"
 #include "operator/backend/kubernetes/transfers/backup_rules.h"
 #include "operator/backend/kubernetes/transfers/jobs.h"
+#include "operator/model/releases.h"
 #include "operator/model/rules.h"
 
 namespace guccho::ops::app {

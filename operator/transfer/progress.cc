@@ -2,6 +2,7 @@
 #include "operator/transfer/progress.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "node/base/clock.h"
 

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "node/base/types.h"
+#include "node/slots/slots.h"
 #include "operator/transfer/store/spool.h"
 
 namespace guccho::transfer {

@@ -1,6 +1,8 @@
 // A primary is judged by its answers. In each cluster, node 3 is the replica of node 0.
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "node/cluster/links/health_note.h"
 #include "tests/unit/cluster/fabric.h"
 
