@@ -55,8 +55,8 @@ void Acceptor::promise(const Proposal& proposal) {
   switch (proposal.decision) {
     case Decision::kVote:
       epochs_.vote_for(proposer->id);
-      // Remember the vote until its outcome is known (an open vote), but only if the candidate will report that
-      // outcome. Redis and older releases never report a lost election, so a vote for them would stay open.
+      // Keep the vote as an open vote until its outcome is known, but only if the candidate will report that outcome.
+      // Redis and older releases never report a lost election, so a vote for them would stay open forever.
       if (proposer->version.knows_claims()) remember_vote({proposer->id, proposer->primary->id, proposal.epoch});
       if (proposal.standing != bus::Standing()) void_in_sync_sets_of(proposer->id, ConfigEpoch(proposal.epoch.value));
       return files_->save_now();

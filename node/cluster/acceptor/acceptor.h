@@ -5,8 +5,8 @@
 //            only if no row of conflicts.h forbids that promise.
 // Messages:  none of its own. Each request and answer carries a *ledger*: the sender's promises and known slot owners.
 // Saved:     each promise is on disk before the answer leaves. nodes.conf has the epochs, and the state file the rest.
-// Waits:     no promise times out. An open vote ends when its candidate tells the outcome, or when its primary has a
-//            later epoch. A claim ends when the voters have decided it.
+// Waits:     no promise times out. An open vote ends when its candidate tells the outcome, or when the shard's primary
+//            has a later epoch than the vote. A claim ends when the voters have decided it.
 #pragma once
 
 #include <optional>
@@ -31,7 +31,7 @@ class Acceptor : Context {
   // --- proposals ---
   // Returns why this voter must refuse the proposal, or nullopt if it may agree.
   std::optional<Objection> judge(const Proposal& proposal) const;
-  // Like judge(), but also makes the promise if there is no objection. The node must be able to write its files.
+  // Like judge(), but also makes the promise if there is no objection. Call it only if files_->can_save() is true.
   std::optional<Objection> agree(const Proposal& proposal);
   void refuse_for_good(const bus::Claim& claim);
 
@@ -41,7 +41,7 @@ class Acceptor : Context {
   void vote_for_self() { epochs_.vote_for(self_->id); }
   // Called when this node wins `epoch`. It must not vote for another node in that epoch afterwards.
   void note_win(CurrentEpoch epoch) { epochs_.abstain_up_to(epoch); }
-  // Saves a claim, which proposes a new owner for some slots. It is valid once the present owner has stored it.
+  // Saves a claim, which proposes a new owner for some slots. A claim is valid once the slots' owner has stored it.
   void store_claim(const bus::Claim& claim);
   void store_in_sync_set(const InSyncSet& set);
   // Cancels any in-sync set that is left from a time when the candidate was a primary. Called when this node votes for
@@ -87,8 +87,8 @@ class Acceptor : Context {
   const bus::Claim* claim_about(const NodeId& node) const;
 
   // --- what the promises mean now (obstacles.cc) ---
-  // True if a win of the vote's candidate would replace `primary`. That can be so even if the vote was to replace an
-  // earlier primary of the same shard.
+  // True if the vote's candidate would replace `primary` by winning. That can be so even if the candidate stood against
+  // an earlier primary of the same shard.
   bool is_against(const bus::OpenVote& vote, const Node& primary) const;
   // True if one of `votes` may have elected another node in place of `primary`.
   bool may_be_deposed(const NodeId& primary, const std::vector<bus::OpenVote>& votes) const;

@@ -18,8 +18,8 @@ using InSyncSet = bus::Roster;
 
 class InSyncSets {
  public:
-  // A candidate lists its old primary with this boot ID if that primary has lost its data, so that it cannot be
-  // elected. No node has this ID, since real boot IDs are odd.
+  // If a candidate's primary has lost its data, the candidate lists that primary with this boot ID. The primary then
+  // cannot be elected: real boot IDs are odd, so no node matches the entry.
   static constexpr uint64_t kNoBoot = 2;
 
   explicit InSyncSets(std::vector<InSyncSet> sets = {}) : sets_(std::move(sets)) {}

@@ -68,8 +68,8 @@ std::optional<std::string> Acceptor::find_newer_owner(const Proposal& proposal) 
   return newer;
 }
 
-// Looks for a vote with unknown outcome that conflicts with the proposal, and returns its candidate. If this node is a
-// candidate, it counts as having voted for itself. A proposed in-sync set does not conflict with a vote for a member.
+// Looks for an open vote that conflicts with the proposal, and returns its candidate. If this node is a candidate, it
+// counts as having voted for itself. A vote does not conflict with a proposed in-sync set that names its candidate.
 std::optional<NodeId> Acceptor::find_open_vote(const Proposal& proposal, bool of_reelection) const {
   const auto threatens_set = [&](const bus::OpenVote& vote) {
     return is_against(vote, *proposal.proposer) && !is_named_in(*proposal.set, vote.candidate);
@@ -156,8 +156,8 @@ bool Acceptor::is_open(const bus::Claim& claim) const {
   return from->is_primary() && from->config_epoch < claim.epoch && slots_->owns_all(*from, SlotSet::of(claim.moved));
 }
 
-// A claim moves all its slots at once. So if some of them have left the source, the claim may have won. The other slots
-// may only seem to be with the source: if the target's shard has passed them on, this node may have missed their move.
+// A claim moves all its slots at once. So if some of them have left the source, the claim may have won. This node can
+// then still see the rest at the source, if the target's shard has passed them on and this node missed both moves.
 bool Acceptor::is_partly_lost(const bus::Claim& claim) const {
   const Node* from = nodes_->find(claim.from);
   if (from == nullptr || !nodes_->contains(claim.to) || from->config_epoch >= claim.epoch) return false;
@@ -175,8 +175,8 @@ bool Acceptor::is_replaced(const Node& to, const bus::Claim& claim) const {
     replaced |= owner != nullptr && owner->config_epoch > claim.kept_epoch && !slots_->is_unclaimed(s);
   });
   if (replaced || !claim.kept.empty() || to.shard_id.is_null()) return replaced;
-  // A successor normally shows by owning the target's slots, but the target had none. So look for a newer primary in
-  // the target's shard.
+  // This node normally recognizes the target's successor because it owns the target's slots. This target had no slots,
+  // so look for a newer primary in its shard.
   return std::ranges::any_of(*nodes_, [&](const Node* n) {
     return n != &to && n->is_primary() && n->shard_id == to.shard_id && n->config_epoch > claim.kept_epoch;
   });

@@ -45,9 +45,9 @@ class Round {
   Tally count(std::span<const NodeId> voters, bool with_self) const;
   bool is_won(bool with_self) const { return count(accepted(), with_self).is_majority(); }
   bool is_lost(bool with_self) const { return count(refused(), with_self).prevents_majority(); }
-  // True if the only thing missing for a win is the votes of primaries that may have been replaced, which do not count.
+  // True if the round is not won, but would be if the votes of possibly replaced primaries counted (see count()).
   bool depends_on_doubtful_voters() const;
-  // True if the reachable voters could form a majority, but those among them that have not refused cannot.
+  // True if the reachable voters are a majority, but so many of them have refused that the rest are not.
   bool is_split() const;
 
  private:

@@ -55,8 +55,8 @@ class Election : Context {
   void on_vote_request(const Node& candidate, const bus::Message& m);
 
  private:
-  // The reasons why a replica is not elected. describe() has the text of each. Each keeps the replica from standing,
-  // except kVoterInDoubt. That one only reports that a win needs the votes of primaries that may have been replaced.
+  // The reasons why a replica is not elected. describe() has their texts. All but kVoterInDoubt keep the replica from
+  // standing. kVoterInDoubt only reports that a win needs the votes of primaries that may have been replaced.
   enum class Obstacle : uint8_t {
     kNotNeeded,
     kVotesForgotten,

@@ -107,8 +107,8 @@ std::optional<Instant> Election::last_in_sync() const {
   return status.down_since ? status.down_since : copy_->linked_until();
 }
 
-// A replica's data ages only while its primary serves. Returns how long the primary must have been out of service for
-// the data to be within the age limit. The vote request carries this time, and each voter checks it on its own clock.
+// Returns how long the primary must have been out of service for this replica's data to be within the age limit. The
+// data ages only while the primary serves. The vote request carries the result, and each voter checks it by its clock.
 std::chrono::seconds Election::needed_silence() const {
   const std::optional<Instant> since = last_in_sync();
   if (config_.replica_validity_factor == 0 || !since) return {};

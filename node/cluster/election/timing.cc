@@ -35,7 +35,7 @@ constexpr int kRoundTripsPerTurn = 20;
 constexpr Millis kShardTurn{100};
 constexpr uint32_t kOverlappingElections = 8;
 // The base delay before a retry, if a voter list is in use and some voter runs an older release. It is short because
-// two listed candidates can block each other by voting for themselves. With a list, an early retry does no harm.
+// two candidates that are both voters can block each other: each votes for itself. With a list, an early retry is safe.
 constexpr Millis kListRetry{500};
 constexpr Millis kRetryJitter{20};
 constexpr uint32_t kMaxJitterDoublings = 7;
@@ -126,8 +126,8 @@ Millis Election::draw_retry_delay() {
   return step_->jitter(kRetryJitter * (1 << std::min(failed_attempts_ - 1, kMaxJitterDoublings)) + disk_time());
 }
 
-// True if the attempt should be retried early, because a slot owner already has the attempt's epoch or a later one,
-// from another election or a slot move. Always false if a voter runs Redis, which would refuse an early retry.
+// True if the attempt should be retried early, because another election or a slot move has given some slot owner the
+// attempt's epoch or a later one. Always false if a voter runs Redis, which would refuse an early retry.
 bool Election::is_outrun(const Collecting& attempt) const {
   const auto has_taken_it = [&](const Node* n) {
     return is_slot_owner(*n) && n->config_epoch.value >= attempt.epoch.value;

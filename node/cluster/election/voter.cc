@@ -32,7 +32,7 @@ Status Election::check_request(const Node& candidate, const bus::Header& request
     return fail("its master has served without it for longer than cluster-replica-validity-factor allows");
   }
   // After voting for a replica, refuse all candidates of its shard for two node timeouts, to await the result. The
-  // replica that got the vote may ask again if it runs Guccho, since it does so only after it has lost.
+  // replica that got the vote is exempt if it runs Guccho, which begins a new attempt only after giving up the last.
   const Peer& shard = peers_[primary];
   const Micros left = shard.voted_at ? *shard.voted_at + 2 * config_.node_timeout - now() : Micros(0);
   if (left > Micros(0) && (shard.voted_for != candidate.id || !candidate.is_guccho())) {

@@ -27,7 +27,7 @@ class ManualFailover : Context {
   // True while this replica may win a forced election. Checks the deadline itself instead of waiting for tick(): the
   // primary resumes its writes after the timeout, so a later vote must not count.
   bool forces_election() const { return is_standing() && now() < until_; }
-  // True if this replica may be elected although it is not an in-sync replica, and so may lack acknowledged writes.
+  // True if this replica is allowed to win although it is not in the in-sync set. That can lose acknowledged writes.
   bool accepts_loss() const { return accepts_loss_; }
 
   // --- the pause (manual_failover.cc) ---
@@ -47,7 +47,7 @@ class ManualFailover : Context {
   // Called when a Valkey primary shuts down and has chosen this replica to take over.
   void on_primary_shutdown();
   // Called for each heartbeat in which our primary, having lost its data, asks this replica to take over. Each call
-  // extends the failover's deadline. A heartbeat without that request shortens it again, through limit_to_timeout().
+  // extends the failover's deadline. For a heartbeat without that request, limit_to_timeout() undoes the extension.
   void on_takeover_request(bool accepts_loss);
   void limit_to_timeout() { until_ = std::min<Instant>(until_, now() + config_.manual_failover_timeout); }
 

@@ -1,6 +1,7 @@
-// In a re-election, a primary is elected again after a candidate for its role has failed. That is safe even if the
-// candidate had won. A voter that has re-elected the primary rejects the candidate's in-sync sets and slot moves. A
-// voter that has already accepted one of those knows that the candidate won, and refuses the re-election.
+// In a re-election, a primary is elected again after a candidate for its role has gone down. That is safe even if the
+// candidate had won. The candidate needs a majority for each in-sync set and slot move, and the re-election needs one
+// too. Any two majorities share a voter. If that voter re-elected the primary first, it rejects the candidate's set or
+// move. If it accepted the set or move first, it knows that the candidate won, and refuses the re-election.
 #include "node/cluster/reelection/reelection.h"
 
 #include <fmt/core.h>
@@ -49,9 +50,9 @@ bool Reelection::is_needed() const {
   return has_failed_rival && !has_live_rival(*self_) && !voters_->no_automatic_failover();
 }
 
-// True if the votes show that no majority has accepted the claim of this primary's running slot move. The re-election
-// cancels the move, so it may succeed only in that case. It is enough that half of the voters had not stored the claim
-// when they voted. This node counts too if it has not stored the claim, since a successor would then lack it as well.
+// True if the votes show that no majority has accepted the claim of this primary's running slot move. A re-election
+// cancels the move, so this primary must not win without that proof. It is enough that half of the voters had not
+// stored the claim when they voted. This node counts too if it lacks the claim, since so would its successor.
 bool Reelection::rules_out_claim(const Collecting& attempt) const {
   std::vector<NodeId> others(attempt.votes.accepted().begin(), attempt.votes.accepted().end());
   std::erase_if(others, [&](const NodeId& id) { return attempt.claim_holders.contains(id); });

@@ -1,4 +1,4 @@
-// Ends the election of a candidate that got votes and then failed. docs/internals/elections.md has the design.
+// Ends the election of a candidate that got votes and then went down. docs/internals/elections.md has the design.
 //
 // No node knows whether that candidate won. Until that is settled, the candidate's primary can drop no in-sync replica,
 // can move no slot, and does not count as a voter. So the primary asks to be elected again, in a later epoch.

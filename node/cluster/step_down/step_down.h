@@ -8,8 +8,8 @@
 //            replica that has asked it to try the ports.
 // Messages:  the health notes Stalls, PortFails, ProbePorts, PortClosed and PortOpen.
 // Saved:     nothing.
-// Waits:     the replicas of a shard take turns, two node timeouts apart. A replica asks the same primary at most every
-//            30 s. A probe times out after the node timeout or 1.2 s, whichever is longer.
+// Waits:     the replicas of a shard take turns, two node timeouts apart. A replica tries to replace the same primary
+//            at most every 30 s. A probe times out after the node timeout or 1.2 s, whichever is longer.
 #pragma once
 
 #include <optional>

@@ -27,8 +27,8 @@ bool is_majority_of(const bus::VoterList& list, const auto& holds) {
 void Voters::adopt(const bus::VoterList& next, MadeBy by) {
   const bool has_new_founder = next.founder != list().founder;
   if (has_new_founder) rival_ = {};
-  // A node can be added to a list only if it already holds an earlier version of that list. If `next` names this node
-  // but has a new founder, this node holds no such version. So it once held one, and has lost it with its promises.
+  // Voters add a node to their list only if the node already holds an earlier version of it. So if `next` names this
+  // node, this node once held such a version. If the founder is new to it, it has lost that version and its promises.
   if (has_new_founder && by == MadeBy::kOthers && is_on_list(next, self_->id)) has_forgotten_ = true;
   hold({.list = next, .unsure = by == MadeBy::kOthers && (has_new_founder ? has_forgotten_ : is_unsure())});
   held_since_ = now();
@@ -65,9 +65,9 @@ bool Voters::may_found_small_list() const {
 }
 
 // Exchanges ledgers (the known slot owners, votes and claims) with each peer, and returns true once all have answered.
-// Called before this node founds a small list, so at most two primaries own slots. A peer with outdated information
-// may still count three, and could be elected by their majority, without this node's vote. Our ledger corrects the
-// peer, and its ledger tells us of any election so far.
+// Called before this node founds a small list, when at most two primaries own slots. A peer with an outdated view might
+// still count three slot owners, and two of those could elect it without this node's vote. Our ledger corrects the
+// peer's view, and the peer's ledger tells us of any election so far.
 bool Voters::collect_promises() {
   bool has_all = true;
   for (const Node* n : *nodes_) {
@@ -116,9 +116,9 @@ bool Voters::may_begin_with(const bus::VoterList& other) const {
   return 2 * static_cast<size_t>(holders) > slot_owner_count();
 }
 
-// True if this node should drop its list and adopt the unrelated list `other`. A voter may simply leave a list of one
-// or two voters, which has no majority without it. The list's other holders follow when they see that it has left. A
-// list of three or more voters must first shrink to two, by the vote of its own majority.
+// True if this node should drop its list and adopt the unrelated list `other`. A voter can safely leave a list of one
+// or two voters, because the rest are no majority. The list's other holders follow when they see that the voter has
+// left. A list of three or more voters must first shrink to two, by the vote of its own majority.
 bool Voters::should_give_up_for(const bus::VoterList& other) const {
   if (!is_alive(other)) return false;
   const auto may_still_hold = [&](const NodeId& id) {
@@ -161,8 +161,8 @@ void Voters::on_rival_list(const Node& sender, const bus::VoterList& other) {
 }
 
 void Voters::on_voter_list(const Node& sender, const bus::VoterList& told) {
-  // With `acknowledge replica`, get the slot owners and votes that the sender knows before adopting its list. This node
-  // may have missed elections. It would then count replaced primaries as voters, and confirm their in-sync sets.
+  // With `acknowledge replica`, ask for the sender's ledger before adopting its list, in case this node missed
+  // elections. Without the ledger, this node would count replaced primaries as voters, and confirm their in-sync sets.
   const bool is_newer = list().version == 0 || (told.founder == list().founder && told.version > list().version);
   if (is_newer && config_.acknowledge_replica && sender.version.knows_claims() &&
       handovers_[sender].list_tag != electorate_tag(told)) {

@@ -42,7 +42,7 @@ void Voters::tick() {
   end_overdue_proposal();
   if (proposer_.phase != Proposer::Phase::kIdle || now() < proposer_.not_before) return;
   // If this voter accepted a list long ago and has heard no decision, propose that list again: its proposer may have
-  // failed. Until a list is decided, this voter does not count as steady (see is_steady_voter()).
+  // gone down. Until a list is decided, this voter does not count as steady (see is_steady_voter()).
   const bool is_abandoned = saved_.accepted.version != 0 && (list().chosen || saved_.accepted.chosen) &&
                             now() - accepted_at_ > 3 * kProposalTimeout;
   if (is_abandoned && is_voter(*self_)) {

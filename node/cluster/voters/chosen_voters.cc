@@ -31,7 +31,8 @@ bool ListPlanner::holds_our_list(const Node& node) const {
 }
 
 // True if this cluster was joined with another one. One sign is a slot owner with an unrelated voter list. The other is
-// that at least half of the slot owners hold no list: they adopt this node's list only if most of them hold it already.
+// that at least half of the slot owners hold no list. Those owners would never adopt this node's list, because they
+// wait until most slot owners hold it (see may_begin_with()).
 bool ListPlanner::has_joined_another_cluster() const {
   size_t without_list = 0;
   for (const Node* n : *nodes_) {

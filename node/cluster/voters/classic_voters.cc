@@ -15,9 +15,9 @@ bus::VoterList ListPlanner::next_version(bool is_chosen) const {
   return {.version = list().version + 1, .founder = list().founder, .voters = list().voters, .chosen = is_chosen};
 }
 
-// The proposer is the reachable voter with the smallest ID. If any voter owns slots, only slot owners are considered,
-// except on a list chosen by zone. Peers of an older release are skipped: they could not finish a switch between slot
-// owners and chosen voters (a joint list).
+// The proposer is the reachable voter with the smallest ID. If any voter owns slots, only slot owners are considered.
+// That limit does not apply to a list chosen by zone. Peers of an older release are skipped: they could not finish a
+// switch between slot owners and chosen voters (a joint list).
 bool ListPlanner::is_proposer() const {
   const auto is_ours = [&](const Node* n) { return voters_->is_voter(*n) && !voters_->has_another_founder(*n); };
   const bool needs_owner =
@@ -51,8 +51,8 @@ ListPlanner::Plan ListPlanner::yield_to_rival() const {
   return next;
 }
 
-// True if voters may be added now. The only voter of a new list first waits briefly until all reachable nodes hold the
-// list, so that it can add them all at once. A list of just two voters would be stuck if the new one failed.
+// True if voters may be added now. The only voter of a new list waits briefly until all reachable nodes hold the list,
+// and then adds them all at once. If it added just one and that node went down, the list could no longer change.
 bool ListPlanner::may_add_newcomers() const {
   if (list().voters.size() != 1 || voters_->held_since() <= now() - kFoundingDelay) return true;
   return std::ranges::none_of(*nodes_, [&](const Node* n) {

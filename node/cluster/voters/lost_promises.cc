@@ -1,8 +1,8 @@
 // Handles a voter that has lost its promises, through the loss of its state file or a soft CLUSTER RESET. It may have
 // helped to decide a newer voter list and forgotten that, so it stops voting.
 //
-// The voter resumes once it knows that no newer list exists. A newer list would have been accepted by a majority, and
-// each message says whether its sender has accepted one. So there is none if half of the voters say that they have not.
+// The voter resumes once it knows that no newer list exists. A newer list needs a majority to accept it, and each
+// message says whether its sender has accepted one. So no newer list exists if half of the voters have accepted none.
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/voters/voters.h"
@@ -43,8 +43,8 @@ void Voters::reset(bool is_hard) {
   proposer_ = {};
 }
 
-// True if the peer is reachable, holds the same list as this node, and has accepted no next version. The peer must have
-// said so after this node lost its promises, because a start and a reset both clear what the peers have said.
+// True if the peer is reachable, holds the same list as this node, and has accepted no next version. This information
+// is always newer than the loss of this node's promises, because a start and a reset clear what the peers have said.
 bool Voters::shows_our_list(const Node& node) const {
   return links_->is_reachable(node) && node.own.meant && is_steady_voter(node);
 }

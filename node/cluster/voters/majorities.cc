@@ -92,8 +92,8 @@ bool Voters::reaches_quorum() const {
   return reached.is_majority();
 }
 
-// If only a list votes, hearing exactly half of its voters is enough, since the other half is no majority. But none of
-// the heard half may have accepted a next list: that list may be shorter, so the other half could be a majority of it.
+// If only the listed nodes vote, it is enough to hear half of them, since the other half is no majority. But the heard
+// voters must not have accepted a next list. That list could be shorter, and the other half could be a majority of it.
 bool Voters::meets_every_majority(const Tally& heard, const Tally& steady) const {
   return heard.is_majority() || (!votes_by_primaries() && !may_have_accepted() && steady.prevents_majority());
 }

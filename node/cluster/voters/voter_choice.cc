@@ -31,9 +31,9 @@ size_t longest_list(const std::vector<const Nominee*>& nominees, FailureDomain d
   return 0;
 }
 
-// Picks the voters one by one. The zones take turns, so a zone keeps its share of the voters even while it is down.
-// Next, a reachable node goes before an unreachable one. Then a primary goes before a replica, so that the primaries
-// can keep a majority without their replicas.
+// Picks the voters one by one. The zones take turns, so a zone keeps its share of the voters even while it is down. The
+// first tie-break prefers a reachable node to an unreachable one. The second prefers a primary to a replica, so that
+// the primaries can keep a majority without their replicas.
 std::vector<NodeId> fill_seats(std::vector<const Nominee*> nominees, FailureDomain domain) {
   const size_t size = longest_list(nominees, domain);
   Seats by_place;

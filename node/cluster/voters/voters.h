@@ -76,11 +76,11 @@ class Voters : Context {
   bool names_our_list(const bus::OwnHeader& own) const;
   bool has_our_founder(const Node& node) const;
   bool has_another_founder(const Node& node) const;
-  // True if `node` holds the same list as this node and has accepted no next version. Such a *steady* voter cannot have
-  // voted under another list.
+  // True if `node` holds the same list as this node and has accepted no next version. Such a *steady* voter has not
+  // helped to decide a later version of the list, and has not voted under one.
   bool is_steady_voter(const Node& node) const;
-  // True if this voter may help a candidate to replace `primary`. It must not if the primary holds another voter list
-  // than the candidate (`candidate_tag`): the voters of that list could elect a second replica in the same epoch.
+  // True if this voter is allowed to vote for a successor of `primary`. It must not if the primary's list is unrelated
+  // to the candidate's (`candidate_tag`): the primary's voters could elect a second replica in the same epoch.
   bool may_elect_for(const Node& primary, uint64_t candidate_tag) const;
 
   // --- counting (majorities.cc) ---
@@ -91,14 +91,15 @@ class Voters : Context {
   size_t voter_count() const { return votes_by_list() ? list().voters.size() : slot_owner_count(); }
   size_t judges_needed() const { return (is_small_list() ? slot_owner_count() : voter_count()) / 2 + 1; }
   bool reaches_quorum() const;
-  // True if every possible majority includes one of the `heard` voters. `steady` counts the heard voters that hold this
-  // node's list and have accepted no next version.
+  // True if every possible majority includes one of the `heard` voters. That holds if `heard` is a majority. If only
+  // the listed nodes vote, half of them is enough too, but then only the `steady` ones count (see is_steady_voter()).
+  // This node must be steady as well in that case.
   bool meets_every_majority(const Tally& heard, const Tally& steady) const;
   // Returns the cached counts, which may be stale. update_census() and slot_owner_count() refresh them.
   const Census& census() const { return census_; }
   void update_census() const;
-  // Called when an administrator accepts the loss of this primary's data. From then on, a lost voter list no longer
-  // keeps this node from serving (see may_be_replaced_unseen()).
+  // Called when an administrator accepts the loss of this primary's data. From then on, this node serves even if it has
+  // lost its voter list and so might have been replaced without knowing it (see may_be_replaced_unseen()).
   void note_alone_by_order() { is_alone_by_order_ = true; }
 
   // --- the agreement on the next list (agreement.cc) ---
