@@ -58,8 +58,8 @@ bool LocalCopy::is_ahead(const Node& replica, const NodeId& primary, const Node&
   return replica.generation_heard && replica.generation.held_source == primary && rank_copies(replica, other) > 0;
 }
 
-// After a failed primary returns, it stays flagged as failed for two node timeouts. If it may have more data, this
-// replica should not use that time to replace it. The primary will either sync this replica or ask it to take over.
+// A primary that comes back stays flagged as failed for two more node timeouts. This replica should not stand for
+// election in that time if the primary may have more data. The primary will either sync it or ask it to take over.
 bool LocalCopy::primary_is_back_with_more() const {
   const Node& primary = *self_->primary;
   const bool answers = links_->is_open(primary) && failures_->has_answered(primary) &&

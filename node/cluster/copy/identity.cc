@@ -118,8 +118,8 @@ void LocalCopy::note_outdated(ConfigEpoch epoch) {
 }
 
 // A slot move ends only after each replica of the receiving primary has stored the keys. So if a replica first hears of
-// the new slots after a restart, its volume was probably restored from a snapshot, and its copy is outdated. This
-// applies only if the node has neither been linked to a primary nor served since it started.
+// the new slots after a restart, its volume was probably restored from a snapshot, and its copy is outdated. That does
+// not follow if the node has been linked to a primary since it started, or has served since then.
 void LocalCopy::note_gained_slots(ConfigEpoch epoch) {
   const bool has_run_with_shard = linked_until_ || availability_->served_until();
   if (!has_run_with_shard && !held_.source.is_null()) note_outdated(epoch);
@@ -162,9 +162,9 @@ bool LocalCopy::leaves_emptied_shard(const Node& primary) const {
   return !ours.is_null() && !primary.primary_at_start.is_null() && primary.primary_at_start != ours;
 }
 
-// Called before this node follows `primary`. If that is in another shard, the node takes that shard's ID, and its old
-// copy could be mistaken for that shard's data. So the node records that it holds no data, provided that the old copy
-// is worthless: it has no keys, or the old shard has no slots left.
+// Called before this node follows `primary`. If `primary` is in another shard, this node takes that shard's ID, and its
+// old copy could be mistaken for that shard's data. So this node records that it holds no data. It does so only if the
+// old copy is worthless, which means that the copy has no keys or that the old shard has no slots left.
 void LocalCopy::forget_empty_copy(const Node& primary) {
   if (held_.source == primary.id || (!primary.shard_id.is_null() && primary.shard_id == self_->shard_id)) return;
   SlotSet kept = non_empty_;

@@ -154,8 +154,8 @@ class LocalCopy : Context {
   TimelineName released_root_;
 
   DataLoss loss_;
-  // The highest offset in the primary's heartbeats while the replication link was down. It shows how many writes this
-  // replica missed if the timeline histories cannot be compared.
+  // The highest offset in the primary's heartbeats while the replication link was down. If the timeline histories
+  // cannot be compared, this offset shows how many writes this replica missed.
   ReplOffset primary_reached_;
   std::vector<Sighting> sightings_;
 };

@@ -1,9 +1,9 @@
 // A node that begins to serve less than its shard held records the loss, and the operator reports it as DataLost.
 //
 // With `acknowledge primary`, a promoted replica may lack the last writes. That is not reported if the replica stayed
-// linked until its primary failed, but it is reported if the replica was cut off earlier. To tell the two cases apart,
-// each vote says how far the primary had got when the voter last heard from it. The replica was cut off if it lacks
-// some of those writes, and its replication link was already silent at that time.
+// linked until its primary went down, but it is reported if the replica was cut off earlier. To tell the cases apart,
+// each vote says how far the primary had got when the voter last heard from it. If the replica lacks some of those
+// writes, and its link was already silent when the voter heard of them, then the replica was cut off.
 #include <fmt/core.h>
 
 #include "node/cluster/copy/local_copy.h"

@@ -40,7 +40,7 @@ void LocalCopy::on_event(const ReplicationStatus& e) {
 }
 
 // Called when this node is about to take writes that its files will not get. The files may still be marked as complete,
-// but that mark is valid for only one data generation. So begin a new one, and a restart will not trust the files.
+// but that mark is valid for only one data generation. So begin a new generation, which makes a restart distrust them.
 void LocalCopy::on_event(const FilesEnded&) {
   if (!is_loaded_ || !self_->is_primary() || held_.source != self_->id) return;
   generation_ = next_generation();

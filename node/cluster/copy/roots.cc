@@ -28,7 +28,7 @@ void LocalCopy::rename_root(const Node& primary, TimelineName name) {
 }
 
 // Handles a peer's report of this shard's root (the timeline on which its data began). The report wins if its version
-// is higher than the known one, or if the versions are equal and the sender is this node's primary. But a serving
+// is higher than the known one. With equal versions, it wins only if the sender is this node's primary. But a serving
 // primary never gives up its root. It raises its own version above the peer's instead.
 void LocalCopy::learn_root_of_own_shard(const Node& sender, const bus::ShardRoot& told) {
   const Node& primary = self_->shard_primary();

@@ -1,7 +1,7 @@
 // A primary asks the voters to store its in-sync set, and a voter answers.
 //
-// A voter elects no replica that is missing from the newest set it knows. After voting for a replica, it confirms no
-// set without that replica until it learns who won. So a replica cannot be both removed and elected by a majority.
+// A voter elects no replica that is missing from the newest set it knows. After voting for a replica, the voter refuses
+// any set that omits this replica, until it learns who won. So majorities cannot both remove a replica and elect it.
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
@@ -62,8 +62,8 @@ void InSyncReplicas::pursue() {
   round.ask_again_at(now() + failures_->repeat_period(kAskForSetAgain));
   for (const Node* n : *nodes_) {
     if (n == self_ || (!voters_->is_voter(*n) && n->primary != self_)) continue;
-    // Until a majority agrees, ask even the voters that have accepted. An answer does not count while its voter may
-    // have been replaced in an election, and a later answer may remove that doubt.
+    // Until a majority agrees, ask even the voters that have accepted. A voter's answer does not count while it is
+    // unclear whether an election has replaced that voter. A later answer may remove the doubt.
     if (!is_round_won_ || !round.has_accepted(n->id)) links_->send_claim(*n, bus::ClaimBody::Step::kAskRoster);
   }
 }

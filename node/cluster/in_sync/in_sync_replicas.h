@@ -57,7 +57,7 @@ class InSyncReplicas : Context {
   bool is_left_out() const;
   bus::Standing own_standing() const;
   // Returns an in-sync set entry for this replica's primary. A candidate's vote request carries a set with only this
-  // entry, so that the old primary can be elected again if the winner fails at once.
+  // entry, so that the old primary can be elected again if the winner goes down right after the election.
   InSyncSet::Entry entry_of_primary() const;
   void ask_for_missed_set();
   // Returns the in-sync replicas to report, or nullopt if the shard has no set.
@@ -71,7 +71,7 @@ class InSyncReplicas : Context {
   struct Awaited {
     InSyncSet::Entry entry;
     uint64_t since_version = 0;  // the first version of `rule_` that waits for this replica
-    // The offset that the replica must reach to have all the writes from before replies began to wait for it.
+    // The log's end when replies began to wait for this replica. At this offset, the replica has all earlier writes.
     std::optional<ReplOffset> needs;
     ReplOffset received;
     Instant progress_at{};
@@ -90,7 +90,7 @@ class InSyncReplicas : Context {
     ReplOffset older_mark;
     ReplOffset newer_mark;
     Instant marked_at{};
-    // Timers for the checks of this primary's own client port and bus port, which precede dropping a running replica.
+    // Before it drops a running replica, this primary checks its own client port and bus port. These are the timers.
     std::optional<Instant> port_check_until;
     Instant query_at{};
   };

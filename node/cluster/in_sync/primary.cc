@@ -94,9 +94,9 @@ bool InSyncReplicas::drops_running_replica(const InSyncSet& set, const Entries& 
   });
 }
 
-// Returns true if this primary may drop a running replica from the in-sync set. The replica may lag only because this
-// primary's client port is closed, and must then stay electable. So peers are first asked to probe that port. The drop
-// may go ahead as soon as one of them connects, or else after the replica has had time to take over.
+// Returns true if this primary is allowed to drop a running replica from the in-sync set. The replica might lag only
+// because this primary's client port is closed. In that case it must stay electable, so peers first probe that port.
+// The drop is allowed as soon as a peer connects, or else after the replica has had time to take over.
 bool InSyncReplicas::check_own_port() {
   if (primary_.port_check_until) return now() >= *primary_.port_check_until;
   bool has_asked = false;

@@ -31,8 +31,8 @@ SlotSet Leftovers::unproven_among(const SlotSet& slots) const {
   return unproven -= proven_;
 }
 
-// Records that the keys of these slots may be deleted, because their move has ended. This record (a proof) must not
-// reach the disk before nodes.conf has the slots' new owner.
+// Records a proof, which allows this node to delete the keys of these slots because their move has ended. The proof
+// must not reach the disk before nodes.conf has the slots' new owner.
 void Leftovers::note_ended_move(const SlotSet& slots) {
   if (slots.empty()) return;
   proven_ |= slots;
@@ -90,8 +90,8 @@ void Leftovers::withdraw_stale_proofs() {
   if (const auto owned = slots_->of(*self_)) withdraw_proof(*owned);
 }
 
-// Spare keys are kept in case this node owns their slots again. Drops them if this node is still a primary after all
-// primaries have answered for long enough. By then it is clear that no other node has replaced it.
+// Drops the spare keys, which were kept in case this node owns their slots again. It first waits until all primaries
+// have answered for long enough. If this node is still a primary then, no other node has replaced it.
 void Leftovers::tick() {
   if (spare_.empty()) return;
   if (self_->is_replica()) return spare_.clear();

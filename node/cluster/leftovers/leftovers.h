@@ -1,9 +1,11 @@
-// Decides what happens to the keys that a primary holds in *foreign* slots, which other nodes own.
+// Decides what happens to the keys that a primary holds in *foreign* slots, which are slots that other nodes own.
 // docs/internals/deletions.md has the design.
 //
-// States:    a foreign slot is *proven* (has a *proof*) if a move has ended and the slot's owner is known to have the
-//            keys. The runtime deletes the keys of proven slots. It sets other foreign keys aside in a file. *Spare*
-//            keys are foreign keys that stay for a while, since this node may own their slots again.
+// States:    a foreign slot is *proven* if a move has shown that the slot's owner has the keys. The record of that fact
+//            is the slot's *proof*.
+//            To *drop* keys means to delete them if their slot is proven, and otherwise to set them aside in a file.
+//            Some foreign keys are not dropped at once, because this node may own their slots again. These keys are
+//            *spare*. After the wait below, they are dropped in the same way.
 // Messages:  none.
 // Saved:     the state file keeps a proof even after the keys are deleted, since older data files may bring the keys
 //            back. A proof is withdrawn when the slot can get new keys on this node.

@@ -88,8 +88,8 @@ void SlotMoves::pursue(const bus::Claim& claim) {
   const std::optional<Objection> objection = acceptor_->judge(Proposal::of_claim(claim));
   const bool is_void = objection && objection->is_final();
   if (is_void) acceptor_->refuse_for_good(claim);
-  // A claim is void if this node will never accept it. Any node but the source can drop such a claim at once. The
-  // source would then serve the slots again, so it keeps the claim until half of the voters have refused it.
+  // A claim is void if this node will never accept it. Any node but the source drops a void claim at once. The source
+  // keeps it until half of the voters have refused it, because dropping it makes the source serve the slots again.
   if (is_void && claim.from != self_->id) return drop_claim(claim);
   Round& round = round_of(claim);
   if (round.is_lost(is_void)) return drop_claim(claim);

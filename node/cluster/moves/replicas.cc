@@ -108,8 +108,8 @@ void SlotMoves::on_event(const PrimaryOrder& e) {
   }
 }
 
-// If the claim moves slots away from our primary, remembers those slots. The target's heartbeat may have overtaken the
-// claim, so the target may already own some of them. Their keys are marked as no longer needed.
+// If the claim moves slots away from our primary, remembers those slots. The target may already own some of them,
+// because its heartbeat can arrive before the claim. Marks the keys of any such slot as no longer needed.
 void SlotMoves::note_claim_of_primary(const bus::Claim& claim) {
   if (self_->primary == nullptr || self_->primary->id != claim.from) return;
   claim_of_primary_ = {SlotSet::of(claim.moved), claim.to};

@@ -42,8 +42,8 @@ NodeId SlotMoves::target_of_move() const {
 }
 
 // It is not enough that the shard owns no slots: an administrator may have reassigned them before their keys moved. A
-// running primary saves such keys in a file, so a replica can rely on a primary that it reaches. If the primary is
-// unreachable, the replica itself must know that all its keys have moved.
+// running primary sets such keys aside in a file, so a replica need not check its own keys while it reaches its
+// primary. If the primary is unreachable, the replica itself must know that all its keys have moved.
 bool SlotMoves::has_moved_shard_to(const Node& target) const {
   const Node& primary = self_->shard_primary();
   if (primary.owns_slots()) return false;
@@ -121,8 +121,8 @@ SlotMoves::Cause SlotMoves::on_new_owner(Slot slot, const Node& claimant) {
   return is_by_key ? Cause::kMoveByKey : Cause::kUnexpected;
 }
 
-// Records which of the lost slots were handed over in a move with a slot claim. This shard may delete their keys,
-// because the target offers a claim only when its own shard has all those keys.
+// Records which of the lost slots were handed over in a move with a slot claim. It is safe to delete their keys here,
+// because the target offers a claim only when every node of the target's shard has those keys.
 bool SlotMoves::on_shard_lost_slots(const Node& claimant, const SlotSet& lost, bool follows_new_owner) {
   const Node& primary = self_->shard_primary();
   const bus::Claim* claim = acceptor_->claim_about(primary.id);
@@ -136,8 +136,8 @@ bool SlotMoves::on_shard_lost_slots(const Node& claimant, const SlotSet& lost, b
   if (&primary == self_) {
     leftovers_->note_ended_move(moved);
   } else if (primary.version.knows_claims()) {
-    // This replica must remember the lost slots itself. Its primary may fail before it deletes their keys or reports
-    // them.
+    // This replica must remember the lost slots itself. Its primary may go down before it has deleted their keys or
+    // told its replicas about them.
     of_primary_.useless |= moved;
     if (!follows_new_owner) of_primary_.taken |= lost;
   }

@@ -88,8 +88,8 @@ Answer SlotMoves::handle(const request::LeaveSlots& r) {
     return refuse(kUndecided, "TRYAGAIN " + ready.error().text);
   leaving_ = {r.slots, r.to};
   (void)publish_change();
-  // Tell the replicas of the move now. A replica that saw the slots go without knowing of a move would take their keys
-  // for the last copy, and set them aside.
+  // Tell the replicas of the move now. Otherwise a replica would see the slots go without knowing why. It would assume
+  // that it has the last copy of their keys, and set the keys aside.
   gossip_->ping_replicas();
   return std::string(is_confirmed ? kConfirmedSwitch : "OK");
 }

@@ -53,7 +53,7 @@ SlotSet SlotMoves::without_own(SlotSet slots) const {
   return slots;
 }
 
-// Ends the incoming move. The keys in the slots `copies` may then be deleted, except in slots that this node owns.
+// Ends the incoming move. Allows the deletion of the keys in the slots `copies`, except in slots that this node owns.
 void SlotMoves::end_arrival(const SlotSet& copies) {
   leftovers_->note_ended_move(without_own(copies));
   target_ = NoArrival{};
@@ -109,8 +109,8 @@ Answer SlotMoves::handle(const request::EndArrival& r) {
   return "OK";
 }
 
-// Takes the arriving slots if a peer lists this node as the owner of some of them, in a newer epoch than this node has.
-// The peer can only say so if the voters have accepted the claim.
+// Takes the arriving slots if a peer lists this node as the owner of some of them. The peer must name a newer epoch
+// than this node has. It can report such an owner and epoch only if the voters have accepted the claim.
 void SlotMoves::on_own_slots(const bus::UpdateBody& body) {
   if (!has_offered_claim() || !self_->is_primary() || body.config_epoch <= self_->config_epoch) return;
   SlotSet slots = arrival().slots;
@@ -118,8 +118,8 @@ void SlotMoves::on_own_slots(const bus::UpdateBody& body) {
   if (availability_->served_until()) {
     slots_->receive(slots, body.config_epoch);
   } else {
-    // This node may have started from old files. In the newer epoch it would take back each slot that it has given
-    // away since, so it keeps only the slots that the peer lists too.
+    // This node may have started from old files, which list slots that it has given away since. Announcing those in the
+    // newer epoch would take them back. So keep only the slots that the peer lists too.
     SlotSet kept = slots;
     if (const auto owned = slots_->of(*self_)) kept |= *owned;
     kept &= *body.slots;
@@ -184,7 +184,7 @@ void SlotMoves::review_arrival() {
   const Node* successor = nullptr;
   if (is_elsewhere) {
     // The first slot has a new owner, but check the others too. One of our replicas may have been elected without our
-    // knowledge, received all the slots, and passed only some of them on to another shard.
+    // knowledge. It may then have received all the slots, and passed only some of them on to another shard.
     arrival().slots.for_each([&](Slot slot) {
       const Node* owner = later_owner(slot);
       if (owner == nullptr && has_offered_claim()) is_elsewhere = false;

@@ -25,8 +25,8 @@ Answer SlotMoves::handle(const request::ReceiveSlots& r) {
   }
   if (const auto source = prepare_import(r.slots, r.from); !source) return std::unexpected(source.error());
   receiving_ = {r.slots, r.from};
-  // Record that the arriving keys may be deleted if this node crashes during the move. That is safe: the source keeps
-  // its keys until this node has taken the slots.
+  // Save the permission to delete the arriving keys now, as if the move had already ended. After a crash, this node can
+  // then delete the unfinished copy. That is safe: the source keeps its keys until this node has taken the slots.
   leftovers_->note_ended_move(r.slots);
   files_->save_now();
   tell_replicas();
@@ -73,8 +73,8 @@ Answer SlotMoves::handle(const request::GiveSlots& r) {
   return publish_change();
 }
 
-// Called on the source when the target has failed during a move. The source keeps the slots. The target may have taken
-// them just before it failed, so the source takes a greater epoch, which wins if the target returns.
+// Called on the source when the target has gone down during a move. The source keeps the slots. The target may have
+// taken them just before it went down, so the source takes a greater epoch, which wins if the target returns.
 Answer SlotMoves::handle(const request::KeepSlots& r) {
   if (self_->is_replica()) return refuse(Refusal::Kind::kWrongRole, "ERR This node is a replica");
   if (const auto slot = slots_->first_not_of(self_, r.slots))

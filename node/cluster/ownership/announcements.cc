@@ -19,8 +19,8 @@ namespace {
 constexpr Millis kUnassignedAfter{5000};
 
 // True if this is a late heartbeat, which the sender sent as a replica before it won its election. Applying it would
-// take the winner's slots away again. Its epoch is older than the winning epoch, or is equal to it while the heartbeat
-// says that the sender is still a candidate (`stands`).
+// take the winner's slots away again. A heartbeat is late if its epoch is older than the winning epoch. A heartbeat
+// from the winning epoch itself is late if it says that the sender is still a candidate (`stands`).
 bool is_from_before_its_election(const Node& sender, const bus::Header& h) {
   return h.primary && sender.is_primary() &&
          h.current_epoch.value < sender.config_epoch.value + (h.own && h.own->stands ? 1 : 0);
@@ -87,9 +87,9 @@ SlotOwnership::Taken SlotOwnership::take(const Node& claimant, ConfigEpoch epoch
     } else if (before != nullptr) {
       taken.from_other_shards = true;
     }
-    // If this is the claimant's first slot, record the epoch of this announcement as its epoch. The recorded epoch may
-    // be too high, because a replica reports its primary's epoch. A late announcement would then seem newer than it
-    // really is.
+    // If this is the claimant's first slot, set its epoch to the epoch of this announcement. The epoch that we had for
+    // it may be too high, because as a replica it reported its primary's epoch. With that epoch, a late announcement
+    // would seem newer than it really is.
     if (!claimant.owns_slots()) nodes_->set_config_epoch(claimant, epoch);
     set_owner(s, &claimant);
     // If a newer slot list of the claimant is already known, this message is late, and the slot may have moved on.
@@ -113,9 +113,9 @@ void SlotOwnership::on_shard_lost_slots(const Node& claimant, ConfigEpoch epoch,
     return roles_->follow(*next, "it took over our slots with a newer epoch");
   }
   if (taken.from_self_without_move.empty()) return;
-  // A claimant from our own shard has replaced this node. If this node still seems to own slots, the claimant has
-  // probably given those away. Keep the keys of the lost slots: if the claimant fails before the next sync, this node
-  // may have to take over again.
+  // A claimant from our own shard has replaced this node. If this node still seems to own other slots, the claimant has
+  // probably given those away. Keep the keys of the lost slots: if the claimant goes down before the next sync, this
+  // node may have to take over again.
   if (claimant.shard_id == self_->shard_id) return leftovers_->keep_as_spare(taken.from_self_without_move);
   leftovers_->drop_keys(taken.from_self_without_move);
 }
@@ -165,8 +165,8 @@ void SlotOwnership::correct_old_claims(const Node& sender, const bus::Header& h)
   });
 }
 
-// Compares the heartbeat's slots with the table. Only a primary's heartbeat changes owners. A replica's heartbeat only
-// shows whether the replica needs an UPDATE.
+// Compares the heartbeat's slots with the table. This function changes owners only if the sender is a primary. It sends
+// the current owners to a replica that is out of date. (screen_heartbeat can change owners for a replica's heartbeat.)
 void SlotOwnership::on_heartbeat(const Node& sender, const bus::Header& h) {
   const Node* primary = sender.is_primary() ? &sender : sender.primary;
   if (primary == nullptr) return;
@@ -196,9 +196,9 @@ void SlotOwnership::on_update(const bus::UpdateBody& body) {
   if (node == nullptr || node->config_epoch >= body.config_epoch) return;
   if (node == self_) {
     if (self_->is_replica()) return recovery_->resume_forgotten_role(body);
-    // A peer knows a newer epoch for this primary than the primary itself does. If slots are moving here, the voters
-    // have accepted the move, and the source may report that before they do. Otherwise this node started from old
-    // files.
+    // A peer knows a newer epoch for this primary than the primary itself does. If slots are moving here, this means
+    // that the voters have accepted the move: the source's report can arrive before the voters' own. If no slots are
+    // moving here, it means that this node started from old files.
     return moves_->is_arriving() ? moves_->on_own_slots(body) : recovery_->resume_forgotten_slots(body);
   }
   if (node->is_replica()) nodes_->make_primary(*node);

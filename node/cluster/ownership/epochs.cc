@@ -90,8 +90,8 @@ bus::Claim SlotOwnership::claim_for_epoch(ConfigEpoch epoch) const {
           .kept = of(*self_)->ranges()};
 }
 
-// True if this primary must ask the voters before it takes a new epoch. The danger is that one of its replicas has been
-// elected without its knowledge. A new epoch would then depose that replica and lose the writes that it took.
+// True if this primary must ask the voters before it takes a new epoch. One of its replicas may have been elected
+// without its knowledge. A new epoch would then depose that replica, and lose the writes that the replica took.
 bool SlotOwnership::needs_votes_for_epoch() const {
   const bool may_be_replaced = availability_->started_as_primary() || !nodes_->shard_peers(*self_).empty() ||
                                nodes_->successor_of(*self_) != nullptr;

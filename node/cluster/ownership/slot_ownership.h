@@ -68,8 +68,8 @@ class SlotOwnership : Context {
   // --- owners that this node changes itself (own_changes.cc) ---
   // Takes the old primary's slots. Called when this replica was elected, or was ordered to take over.
   void inherit_from(const Node& old_primary);
-  // Called when the voters have accepted a move to this node. Takes the move's epoch and slots, except any slot that
-  // its owner announces in `epoch` or later.
+  // Called when the voters have accepted a move to this node. Takes the move's epoch and slots. Skips a slot if its
+  // present owner announces it in `epoch` or later.
   void receive(const SlotSet& slots, ConfigEpoch epoch);
   // Adopts the slots and the epoch that a peer lists for this node. Called when this node's files have an older epoch.
   void resume(const bus::UpdateBody& told);

@@ -11,8 +11,8 @@
 
 namespace guccho::cluster {
 
-// True if data that came from the node `source` may be this shard's data. That includes the shard's earlier primaries,
-// whose data may be all that is left. It also includes nodes of an unknown shard, which may be such primaries.
+// True if data that came from the node `source` may be this shard's data. The source can be an earlier primary of the
+// shard, whose data may be all that is left. A node whose shard is unknown counts too, since it may be such a primary.
 bool Recovery::is_of_this_shard(const NodeId& source) const {
   if (source.is_null()) return false;
   const Node* node = nodes_->find(source);
@@ -59,8 +59,9 @@ bool Recovery::is_better(const Node& replica, const Node* best) const {
 bool Recovery::holds_more_than(const Node& replica, const OlderCopy& files) const {
   if (copy_->origin_of(files.history, *self_) == Origin::kForeign && replica.told.copy.last_write > ReplOffset())
     return true;
-  // If the files are from an earlier data generation, an equally good replica wins, unless it too loaded its copy from
-  // files. If that replica takes over, the shard need not report a possible loss.
+  // Decide who wins if `replica` and this primary's files are equally good. The replica can win only if the files are
+  // from an earlier data generation, and only if its own copy was not loaded from disk. It is preferred because serving
+  // the files would report a possible loss, which a takeover by the replica can avoid.
   const bool wins_tie = files.is_of_earlier_generation && !replica.generation.held_partial;
   const std::partial_ordering order = timelines::rank(replica.told.copy, files.history);
   if (order == std::partial_ordering::unordered) return replica.offset > files.offset || wins_tie;
@@ -90,8 +91,8 @@ Recovery::Holders Recovery::find_holders(const AwaitingTakeover& wait) const {
     if (has_more && can_be_asked && is_better(*n, holders.best)) holders.best = n;
     const Origin origin = copy_->origin_of(n->told.copy, *self_);
     holders.some_foreign |= origin == Origin::kForeign;
-    // A replica offers its copy only if it believes that the copy began on the same timeline as the shard's data (the
-    // root). If the copy is right but the replica still remembers another root, wait until it learns the current one.
+    // A replica offers its copy only if the copy began on the timeline that the replica knows as the shard's root. A
+    // replica with the right copy may still remember another root. Wait until such a replica learns the current root.
     const TimelineName its_root = n->told.receivers_root.name;
     const bool lacks_root =
         origin == Origin::kShard && its_root != TimelineName() && its_root != copy_->root_of(*self_).name;

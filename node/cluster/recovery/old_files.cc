@@ -17,7 +17,8 @@
 namespace guccho::cluster {
 namespace {
 
-// The restart began a new timeline, the last in `files`. A copy on it has only what this primary has sent since then.
+// This primary's restart began a new timeline, which is the last one in `files`. A replica's copy that includes this
+// timeline has only what this primary has sent since the restart.
 bool has_synced_since_restart(const TimelineHistory& copy, const TimelineHistory& files) {
   return std::ranges::count(copy.timelines, files.timelines.back().name, &timelines::Timeline::name) != 0;
 }
@@ -50,7 +51,8 @@ bool Recovery::continues_files(const Node& replica, const TimelineHistory& files
 
 bool Recovery::beats_files(const Node& replica, const TimelineHistory& files) const {
   const TimelineHistory& copy = replica.told.copy;
-  // A slot move can make this primary write before it serves clients.
+  // A replica that has synced since the restart cannot win, even if it is ahead of the files. Its extra writes come
+  // from this primary, which can write for a slot move before it serves clients.
   if (has_synced_since_restart(copy, files)) return false;
   if (copy_->origin_of(files, *self_) == Origin::kForeign)
     return copy_->origin_of(copy, *self_) == Origin::kShard && copy.last_write > ReplOffset();

@@ -10,7 +10,7 @@
 // Saved:     Nothing. The `LocalCopy` class saves that the data was lost, so the primary waits again after a restart.
 // Waits:     AskingReplicas lasts up to a node timeout, or longer while a live replica loads or is about to answer.
 //            AwaitingTakeover ends after ten node timeouts, or after one if the copy is outdated and no replica is
-//            known. It has no limit in these cases, though an administrator can always accept the loss:
+//            known. An administrator can always end it by accepting the loss. It has no limit in any of these cases:
 //            - An in-sync replica may have the data, or no majority has confirmed the in-sync set.
 //            - The copy is outdated, and a node of the shard is silent or cannot be asked.
 //            - The primary has no usable files, and a Guccho replica may have the data.

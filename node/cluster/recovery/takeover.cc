@@ -50,8 +50,8 @@ void Recovery::describe(bus::GenerationInfo& info) const {
 void Recovery::on_loaded(const DatasetLoaded& e) {
   const bool is_complete = e.outcome == DatasetLoaded::Outcome::kComplete;
   // Decide whether data was lost. Without a saved data generation, this node cannot tell what it held, so it assumes a
-  // loss if it owns slots. (That happens if the state file is gone, or if redis-server wrote nodes.conf.) With a
-  // generation, data was lost if the files are incomplete, or hold only what was left after an earlier loss.
+  // loss if it owns slots. (The generation is missing if the state file is gone, or if redis-server wrote nodes.conf.)
+  // With a generation, data was lost if the files are incomplete, or hold only what was left after an earlier loss.
   const bool is_known = copy_->has_generation();
   const bool was_whole = copy_->held().source == self_->id && !copy_->is_outdated();
   const bool has_lost_data = is_known ? !is_complete || !was_whole : self_->owns_slots();
@@ -148,14 +148,14 @@ void Recovery::tick() {
   // If our copy is known to be outdated, wait for the shard's other nodes without a limit.
   if (copy_->is_outdated() && (holders.silent_in_shard || holders.some_unavailable)) return;
   // All nodes have answered and no replica has more, so serve. A replica refuses to sync from a primary that has lost
-  // data, unless the loss is marked as accepted. So set that mark if a replica may have data to give up: if this
-  // primary serves old files, or if some replica's data is unrelated to the shard's.
+  // data, unless the loss is marked as accepted. So set that mark if a sync may overwrite a replica's data. That can
+  // happen if this primary serves old files, or if some replica's data is unrelated to the shard's.
   if (!holders.some_silent && !holders.some_unavailable) {
     return serve_own_data(wait->files ? "No replica holds more than the files of this primary: it serves them."
                                       : "No replica holds the data that this primary lost: it serves what it has.",
                           wait->files || holders.some_foreign);
   }
-  // If outdated files list no replica, wait only one node timeout. Any replica would have contacted us by then.
+  // If our copy is outdated and we know of no replica, wait only one node timeout. A replica would contact us by then.
   const int timeouts = copy_->is_outdated() && self_->replicas.empty() ? 1 : kBoundedWait;
   if (now() - wait->since > config_.node_timeout * timeouts && (wait->files || !holders.forbids_timeout)) {
     serve_own_data("No replica took over in time: this primary serves the data that it has.", true);
@@ -165,8 +165,8 @@ void Recovery::tick() {
 void Recovery::on_generation(const Node& sender) {
   const auto* wait = std::get_if<AwaitingTakeover>(&state_);
   if (wait == nullptr) return;
-  // A primary normally becomes the winner's replica when it loses its slots to the winner. A primary without slots
-  // cannot, so it follows as soon as a heartbeat shows who won.
+  // A primary normally becomes the winner's replica when it loses its slots to the winner. A primary without slots has
+  // none to lose, so it follows the winner as soon as a heartbeat shows who won.
   const bool was_elected =
       wait->candidate == sender.id || (sender.shard_id == self_->shard_id && sender.config_epoch > self_->config_epoch);
   if (sender.is_primary() && !self_->owns_slots() && was_elected)
