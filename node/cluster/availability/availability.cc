@@ -25,8 +25,8 @@ constexpr Millis kMinShownWait{2000};
 
 DownReason Availability::judge() {
   const Census& census = voters_->census();
-  // Record when this node was last cut off from the voters, since it may have been replaced then. That cannot happen in
-  // a new cluster that has no voters yet.
+  // Record when this node was last cut off from the voters, since they might have replaced it during that time. A new
+  // cluster that has no voters yet cannot replace any node.
   if (!census.meets_every_majority && census.has_voters) minority_at_ = now();
   if (!copy_->is_loaded()) return DownReason::kLoading;
   if (incarnations_->is_duplicate()) return DownReason::kDuplicate;

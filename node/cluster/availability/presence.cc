@@ -17,9 +17,9 @@ void Availability::on_pong(const Node& sender, const bus::Header& h) {
   peers_[sender].answered_epoch = h.current_epoch;
 }
 
-// Records the current epoch at each tick that is on time. After a suspension, this node compares the voters' epochs
-// with that record, to detect an election. It cannot use its epoch from after the suspension: a queued PONG may
-// already have raised that epoch, without saying who won.
+// Records the current epoch at each tick that is on time. After a suspension, this node detects an election by
+// comparing the voters' epochs with the recorded one. Its own current epoch is no use for that: a PONG that waited in a
+// socket might already have raised it, without saying who won.
 void Availability::note_tick() {
   const bool is_in_time = now() - std::exchange(last_tick_, now()).value_or(now()) <= config_.node_timeout / 2;
   if (is_in_time && !is_confirming_presence()) epoch_at_last_tick_ = acceptor_->current_epoch();

@@ -36,8 +36,8 @@ struct Node {
 
   // --- its shard ---
   NodeId shard_id;
-  // The slot owner of the node's shard, as nodes.conf listed it at startup. It identifies the shard until heartbeats
-  // have told us the shard IDs.
+  // The primary that owned this shard's slots at startup, according to nodes.conf. Its ID identifies the shard until
+  // heartbeats have told us the shard IDs.
   NodeId primary_at_start;
   const Node* primary = nullptr;      // null for a primary, and for a replica whose primary is unknown
   std::vector<const Node*> replicas;  // ascending by ID
@@ -91,8 +91,8 @@ inline bool are_of_one_shard(const Node& a, const Node& b) {
          (!a.shard_id.is_null() && a.shard_id == b.shard_id);
 }
 
-// True if `n` understands this voter list. Older releases do not understand a *joint* list, with which a decision also
-// needs a majority of the slot owners. They would count only the listed voters.
+// True if `n` understands this voter list. Under a *joint* list, a decision needs a majority of the listed voters and a
+// majority of the slot owners. Older releases do not know that rule, and would count only the listed voters.
 inline bool can_read(const Node& n, const bus::VoterList& list) {
   return !list.joint || n.version.knows_healing();
 }

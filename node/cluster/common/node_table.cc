@@ -143,8 +143,8 @@ void NodeTable::set_primary_of(const Node& replica, const Node* primary) {
 void NodeTable::make_primary(const Node& node) {
   if (node.is_primary()) return;
   if (node.primary != nullptr) {
-    // The promoted node and its old primary share a shard. If we know the shard ID of only one, copy it to the other.
-    // We may not have heard from both since we started.
+    // The promoted node and its old primary share a shard. We may know the shard ID of only one of them, if the other
+    // has sent nothing since we started. In that case, copy the ID to the other.
     if (node.shard_id.is_null()) set_shard_id(node, node.primary->shard_id);
     if (node.primary->shard_id.is_null()) set_shard_id(*node.primary, node.shard_id);
     set_primary_of(node, nullptr);

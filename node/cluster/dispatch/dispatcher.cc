@@ -144,8 +144,8 @@ void Dispatcher::on_event(const ReplicationStatus& e) {
   manual_failover_->on_event(e);
 }
 
-// If this replica is a candidate, dropping its data cancels the election. Votes that are still in transit were given to
-// a replica that had the data.
+// If this replica is a candidate, dropping its data cancels the election. Votes that are still in transit must not
+// count, because the voters gave them while this replica had the data.
 void Dispatcher::on_event(const DataDropped& e) {
   if (self_->is_primary()) return;
   copy_->on_event(e);

@@ -67,8 +67,8 @@ void Dispatcher::on_heartbeat(const MessageReceived& e) {
   // already applied the sender's list of forgotten nodes, so the gossip cannot add one of those back.
   if (sender != nullptr || h.type == kMeet) on_entries(sender, body.gossip);
   if (sender != nullptr) gossip_->on_heartbeat(*sender, *e.message);
-  // After our primary's first answer, ping it again at once to send it our timeline history. Our first PING lacked the
-  // history, and a restarted primary must know it before we sync from that primary.
+  // After our primary's first answer, ping it again at once, because our first PING lacked our timeline history. If the
+  // primary has restarted, it must know that history before we sync from it.
   if (is_first_answer && sender == self_->primary && sender->version.knows_histories()) gossip_->send_ping(*sender);
   if (h.type == kPong) return;
   if (sender != nullptr || h.type == kMeet) return gossip_->send_pong(e.link, sender, body);
@@ -92,8 +92,8 @@ void Dispatcher::on_heartbeat_of_peer(const Node& sender, const MessageReceived&
   if (is_current) {
     roles_->on_heartbeat(sender, h);
     slots_->on_heartbeat(sender, h);
-    // If the sender is not a candidate now, its elections up to this epoch are over, so votes for it need no longer be
-    // tracked. No victory is missed: the calls above have just applied the slots that the sender announces.
+    // If the sender is not a candidate now, its elections up to this epoch are over, so stop tracking the votes for it.
+    // If the sender won one of them, we already know: the calls above have just applied the slots that it announces.
     if (!h.own || !h.own->stands) {
       acceptor_->close_votes(sender.id, h.current_epoch);
       moves_->close_votes(sender.id, h.current_epoch);

@@ -32,8 +32,8 @@ void FailureDetector::note_ping(const Node& peer) {
   await_answer(peer);
 }
 
-// Called when a link opens. If the wait for the peer's answer began with this attempt to connect, or later, cancels it,
-// so that the first PING gets a full timeout. An older wait goes on.
+// Called when a link opens. Cancels the wait for the peer's answer, so that the first PING gets a full timeout. The
+// exception is a wait that began before this attempt to connect: that wait goes on.
 void FailureDetector::on_link_open(const Node& peer, Instant attempt_began) {
   if (awaited_since(peer) >= attempt_began) peers_[peer].awaited_since.reset();
 }
@@ -61,8 +61,8 @@ void FailureDetector::note_serving(const Node& primary) {
 
 bool FailureDetector::has_served_within(const Node& primary, const Node& replica, Micros time) const {
   if (served_at(primary)) return now() - *served_at(primary) < time;
-  // The primary has not said that it serves since this process started. If nodes.conf listed the replica as failed, the
-  // primary may have served without it. Assume that the primary did so until this process started.
+  // Since this process started, the primary has not said that it serves. If nodes.conf flagged the replica as FAIL, the
+  // primary might have served without that replica. Assume that it did so until this process started.
   return peers_[replica].failed_before_start && now() - *step_->started < time;
 }
 
@@ -101,8 +101,8 @@ void FailureDetector::on_sign_of_life(const Node& sender) {
   peers_[sender].only_sends_since.reset();
 }
 
-// Called when some node's answer is `delay` late. Pings the peer, unless a PING is already unanswered, and backdates
-// the wait by up to `delay`. Even so, the timeout never counts from before the peer's last message to this node.
+// Called when this node or another has waited `delay` for an answer. Pings the peer, unless a PING is already
+// unanswered. Backdates our own wait by up to `delay`, but the timeout never starts before the peer's last message.
 void FailureDetector::ask_now(const Node& peer, Micros delay) {
   if (!peer.is_peer() || !links_->is_open(peer)) return;
   if (!awaited_since(peer)) gossip_->send_ping(peer);
@@ -124,8 +124,8 @@ void FailureDetector::spread_late_answer(const Node& peer) {
   const auto delay = std::chrono::floor<Millis>(now() - silent_since(peer));
   const bool is_of_shard = are_of_one_shard(*self_, peer);
   const bool tells = is_slot_owner(peer) && spreads_news_of(peer);
-  // If this node owns slots, it also pings all judges. The answer may be late because this node itself is cut off, and
-  // then it must find that out as early as the voters do.
+  // If this node owns slots, it also pings all judges. The answer might be late because this node itself is cut off. In
+  // that case this node must notice the partition as early as the voters do.
   const bool asks = is_slot_owner(*self_) && (!gossip_->is_flat() || voters_->is_voter(peer) || is_of_shard);
   for (const Node* judge : *nodes_) {
     if (judge == &peer || !voters_->is_judge(*judge)) continue;
@@ -152,7 +152,7 @@ void FailureDetector::on_other_message(const Node& sender, LinkId link) {
 }
 
 // Handles a peer that sends messages but does not answer our PINGs. After one timeout we warn the peer, and after two
-// we suspect it. The warning comes first so that a primary stops serving before it can be replaced.
+// we suspect it. If the peer is a primary, the warning gives it time to stop serving before it can be replaced.
 void FailureDetector::check_only_sends(const Node& sender, LinkId link) {
   Peer& peer = peers_[sender];
   const bool has_paused = now() - std::exchange(peer.asked_us_at, now()) > timeout();

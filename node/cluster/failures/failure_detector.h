@@ -38,7 +38,7 @@ class FailureDetector : Context {
   std::optional<Instant> answered_at(const Node& peer) const { return peers_[peer].answered_at; }
   // True if the peer has answered a PING since this process started.
   bool has_answered(const Node& peer) const { return peers_[peer].has_answered; }
-  // True if the peer has warned us that we do not answer its PINGs. Such a peer may vote to replace us.
+  // True if the peer has warned us that we do not answer its PINGs. Such a peer might vote to replace us.
   bool lacks_our_answer(const Node& peer) const { return peers_[peer].lacks_our_answer; }
   // Returns when the primary last said that it serves.
   std::optional<Instant> served_at(const Node& primary) const { return peers_[primary].served_at; }

@@ -22,8 +22,8 @@ Millis FailureDetector::timeout() const {
   return std::clamp(std::chrono::ceil<Millis>(kRoundTripsAwaited * round_trip_), config_.node_timeout, kMaxTimeout);
 }
 
-// If this node owns slots, it waits only the plain node timeout for a voter, even under overload. It may be cut off,
-// and must then stop serving before the voters can replace it.
+// A slot owner waits only the configured node timeout for a voter, even under overload. The slot owner might be cut
+// off, and must then stop serving before the voters can replace it.
 Millis FailureDetector::timeout_for(const Node& peer) const {
   const bool guards_writes = !gossip_->is_forming() && is_slot_owner(*self_) && voters_->is_voter(peer);
   return guards_writes ? config_.node_timeout : timeout();
@@ -42,7 +42,7 @@ Micros FailureDetector::repeat_period(Millis shortest) const {
 
 // A long gap between two steps means that this process was suspended. The gap does not count as silence of the peers,
 // since their messages waited in our sockets. Our earlier suspicions become private: they are neither gossiped nor
-// counted. Otherwise they could combine with old reports in the sockets, and mark a recovered peer as failed.
+// counted. Otherwise, together with old failure reports from the sockets, they could mark a recovered peer as FAIL.
 void FailureDetector::begin_step() {
   const Micros gap = now() - std::exchange(last_step_, now()).value_or(now());
   if (gap <= std::max(kMinSuspension, config_.node_timeout / 2)) return;

@@ -117,8 +117,9 @@ std::vector<std::pair<NodeId, NodeId>> StateFiles::shards_to_remember() const {
   for (const Node* n : *nodes_) {
     if (n->is_primary() && !n->owns_slots() && !n->shard_id.is_null()) shards.insert(n->shard_id);
   }
-  // If this node has voted to replace a primary and has not heard the outcome, remember that primary's shard too.
-  // Otherwise, if the primary is dead after a restart, this node must assume that the vote could replace any primary.
+  // If this node has voted to replace a primary and has not heard the outcome, remember that primary's shard too. After
+  // this node restarts, the primary may be dead and unable to tell us its shard. Without the saved shard ID, this node
+  // would have to assume that the vote could replace any primary.
   for (const bus::OpenVote& vote : acceptor_->votes()) {
     if (const Node* n = nodes_->find(vote.primary); n != nullptr && !n->shard_id.is_null()) shards.insert(n->shard_id);
   }

@@ -35,8 +35,8 @@ class StateFiles : Context {
   void save_soon() { due_.soon = true; }
   // Called when this node learns a fact that another node has already saved. The write to nodes.conf can then wait.
   void note_news();
-  // Rewrites the state file within a second, to drop entries such as finished votes and moves. nodes.conf is written
-  // along with it, so that the outcome of a vote or move is on disk before its entry goes.
+  // Rewrites the state file within a second, to drop entries such as finished votes and moves. Also writes nodes.conf,
+  // so that the outcome of a vote or move is on disk before the state file drops the entry for it.
   void prune_state_file_later() { due_.pruning = due_.later = true; }
   void note_ended_move();
 
@@ -45,11 +45,11 @@ class StateFiles : Context {
   void save_state_file() { due_.state_file = true; }
   // Writes nodes.conf, and publishes a view.
   void save_now();
-  // Writes the state file, and nodes.conf too if that has unsaved changes. The state file refers to nodes and their
-  // slots, and a restart must find those in nodes.conf.
+  // Writes the state file. Also writes nodes.conf if it has unsaved changes, because the state file refers to nodes and
+  // their slots, and a restart must find those in nodes.conf.
   void save_state_file_with_nodes();
 
-  // --- Writes in this step. If one fails, the node takes no further step until it succeeds. ---
+  // --- Writes in this step. If one fails, the node takes no further step until a retry succeeds. ---
   // Writes nodes.conf. Called after this node takes a role, an epoch or slots, or obeys an administrator's command.
   void must_save();
   // Writes the state file. Called when this node has begun a data generation or a move, or has adopted a voter list.

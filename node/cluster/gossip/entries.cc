@@ -18,8 +18,8 @@ constexpr size_t kMaxQuestions = 16;
 
 bool Gossip::is_worth_an_entry(const Node& node) const {
   if (!node.is_peer()) return false;
-  // A node loses its address when another node answers there. Gossip about such a node only if it is a failed slot
-  // owner, because a peer that has missed the FAIL message still needs our failure report.
+  // We clear a node's address when another node answers there. Gossip about a node without an address only if it is a
+  // slot owner marked FAIL. A peer that has missed the FAIL message still needs our failure report about it.
   if (node.has(bus::kFlagNoAddr)) return node.failed() && node.owns_slots();
   return links_->has_link(node) || node.owns_slots();
 }
@@ -40,9 +40,9 @@ void Gossip::add_entry(const Node& node, Entries& entries) {
                      .plain_port = node.address.other_port});
 }
 
-// Adds the nodes that this node suspects. On the flat bus, most receivers get only the suspects in their own shard. A
-// judge (a node whose suspicion counts) gets more: all suspects if this node is a judge too, and otherwise those in
-// this node's shard and up to kMaxQuestions others.
+// Adds the nodes that this node suspects. On the flat bus, a receiver gets the suspects in its own shard. A receiver
+// that is a judge (a node whose suspicion counts) gets more. If this node is a judge too, it sends all suspects. If
+// not, it adds the suspects in this node's shard and up to kMaxQuestions others.
 void Gossip::add_suspects(const Node* to, Entries& entries) {
   if (failures_->suspects() == 0) return;
   size_t questions = 0;
@@ -86,8 +86,8 @@ void Gossip::add_answers(const bus::PingBody& ping, Entries& entries) {
   }
 }
 
-// Adds some failed nodes to a PING, so that the receiver replies with the addresses that it has for them. Such a node
-// may be running again at a new address, and be unable to contact us because ours has changed too.
+// Adds some FAIL nodes to a PING, so that the receiver replies with the addresses that it has for them. Such a node
+// might be running again at a new address. If our address has changed too, that node cannot contact us.
 void Gossip::add_questions(Entries& entries) {
   if (!is_flat_) return;
   const size_t limit = entries.size() + kMaxQuestions;

@@ -37,8 +37,8 @@ class Digest {
   uint64_t value_ = 0xcbf29ce484222325ULL;
 };
 
-// Hashes the node's role and related facts, which all peers should agree on. For a failed node, hashes only the ID: a
-// peer that has missed those facts can no longer get them from the node.
+// Hashes the node's role and related facts, which all peers should agree on. For a FAIL node, hashes only the ID. That
+// node is down, so a peer that has missed its facts could not ask for them, and the digests would keep differing.
 Digest digest_of_state(const Node& node, ReplOffset offset) {
   Digest digest(node);
   if (node.failed()) return digest;
@@ -59,8 +59,8 @@ bool Gossip::is_near(const Node& peer) const {
 
 bool Gossip::must_watch(const Node& peer) const {
   if (!is_flat_ || !is_quiet_ || is_near(peer)) return true;
-  // Watch a peer that is unreachable, or that may not know this node yet. The latter includes a peer that has sent no
-  // digests, since a node sends them to each peer that it knows.
+  // Watch a peer that is unreachable, or that might not know this node yet. A peer that has sent us no digests might
+  // not know us, since a node sends digests to each peer that it knows.
   if (!peers_[peer].digests || membership_->may_not_know_us(peer) || peer.has(kUnreachable)) return true;
   return peer.is_primary() && self_->is_primary() && peer.config_epoch == self_->config_epoch;
 }
@@ -70,8 +70,8 @@ void Gossip::update_watch(const Node& peer) {
 }
 
 // Returns when the next PING to the peer is due: normally half a timeout after its last answer. On the flat bus, a
-// voter and a non-voter of different shards save PINGs: any message from the peer postpones ours, since it already
-// carries the peer's news. Each side still pings at least every two timeouts, to test its own link.
+// voter and a non-voter of different shards exchange fewer PINGs. Any message from the peer carries its news, and so
+// postpones our PING. Each side still pings at least every two timeouts, to test its own link.
 Instant Gossip::ping_due_after(const Node& peer, Instant answered_at) const {
   const Millis half = failures_->timeout_for(peer) / 2;
   const bool shares_exchange = is_flat_ && is_quiet_ && !peer.has(kUnreachable) &&
@@ -111,14 +111,14 @@ bool Gossip::has_unusual_work() const {
   const bool lacks_voters = slots_->assigned() == kSlotCount && voters_->no_automatic_failover();
   const bool doubts_voters =
       voters_->is_unsure() || lacks_voters || voters_->yields_to_rival() || !acceptor_->votes().empty();
-  // Look for a slot that its owner has stopped announcing. Each slot move causes that for a moment, so the slot counts
-  // only after a whole timeout.
+  // Look for a slot that its owner has stopped announcing. That happens briefly in every slot move, so a slot counts
+  // only if it has stayed unannounced for a whole timeout.
   const bool misses_owner = slots_->has_unclaimed_for(failures_->timeout());
   return moves_->is_busy() || doubts_voters || !copy_->is_loaded() || recovery_->is_awaiting_takeover() ||
          misses_owner || !leftovers_->spare().empty();
 }
 
-// Called when this node may have missed news. It does not know whose, so it pings all nodes that it does not watch.
+// Pings all unwatched nodes. Called when this node might have missed news, and cannot tell from which node.
 void Gossip::sweep() {
   if (now() < next_sweep_) return;
   next_sweep_ =
@@ -171,8 +171,8 @@ void Gossip::on_heartbeat(const Node& sender, const bus::Message& m) {
   if (!is_flat_) return;
   if (told) membership_->on_digests(sender);
   links_->end_pause(sender);
-  // If a peer that we do not ping regularly pings us, ping it back, unless we did so lately. The peer may suspect that
-  // its link to us is broken, and then our link to it may be broken too.
+  // Ping an unwatched peer back when it pings us, unless we have pinged it recently. The peer might be pinging because
+  // it suspects that its link to us is broken. In that case our link to the peer could be broken too.
   const bool is_untested =
       !failures_->awaited_since(sender) && now() - failures_->last_ping_at(sender) > failures_->timeout();
   if (m.header.type == bus::MessageType::kPing && !is_watched(sender) && is_untested) send_ping(sender);

@@ -111,9 +111,10 @@ void Incarnations::review() {
                          self_->id.view()));
 }
 
-// Detects writes that were lost with a duplicate process. While a primary is frozen, its peers may accept a second
-// process with its ID, which takes writes. If that process ends and the original resumes, only the peers know of those
-// writes. So this node tells the sender if the previous process with its ID had writes that the sender lacks.
+// Detects writes that were lost with a duplicate process. While a primary is frozen, its peers might accept a second
+// process with its ID, which takes writes. If the second process ends and the original resumes, only the peers know of
+// those writes. So this node compares the sender's history with that of the previous process with the same ID, and
+// tells the sender if it lacks any writes.
 void Incarnations::compare_with_former_process(const Node& sender) {
   Peer& peer = peers_[sender];
   const bool has_settled_data = sender.told.root.name != TimelineName();
@@ -122,7 +123,7 @@ void Incarnations::compare_with_former_process(const Node& sender) {
   const TimelineHistory former = std::exchange(peer.former_copy, {});
   const TimelineHistory& copy = sender.told.copy;
   if (!sender.owns_slots() || timelines::bytes_only_in(former, copy) == 0) return;
-  // Send nothing if the sender started from the previous process's files, since it then detects any loss itself.
+  // Send nothing if the sender loaded the previous process's data files. The sender then detects any loss itself.
   if (std::ranges::count(copy.timelines, former.timelines.back().name, &timelines::Timeline::name) != 0) return;
   links_->send_note(
       sender, {HealthNote::Kind::kDuplicateWrote, sender.id, std::chrono::ceil<Millis>(now() - peer.former_told_at)});

@@ -13,8 +13,8 @@ namespace {
 
 constexpr Millis kMinReconnectPause{100};  // as in Redis
 constexpr Millis kMaxReconnectPause{1000};
-// In a large cluster, the pause between attempts to connect to a failed node may grow to this much per member. That
-// limits the total rate of attempts. It applies only to nodes for which Gossip::is_near() is false.
+// In a large cluster, the longest pause between attempts to connect to a FAIL node is this value times the number of
+// nodes. That limits the total rate of attempts. If Gossip::is_near() is true for the node, the usual maximum applies.
 constexpr Millis kPausePerMember{10};
 constexpr Millis kMinHostnamePeriod{1000};
 
@@ -96,8 +96,8 @@ void Links::on_event(const LinkEstablished& e) {
   failures_->await_answer(*node);
 }
 
-// Returns the pause before the next attempt to connect. On the flat bus, the pause grows while the node stays failed.
-// That does not delay the node's return, since a returning node connects to us.
+// Returns the pause before the next attempt to connect. On the flat bus, the pause grows while the node is marked FAIL.
+// A long pause does not delay the node's return, since a returning node connects to us.
 Micros Links::reconnect_pause(const Node& node) const {
   if (!gossip_->is_flat() || !node.failed()) return kMinReconnectPause;
   const Micros longest =

@@ -41,7 +41,7 @@ class Links : Context {
   void reconnect(const Node& node);
   // Cuts a long reconnect pause short, so that the next tick connects. Called when a heartbeat arrives from the node.
   void end_pause(const Node& node);
-  // Called when the node says that it is waiting for its disk. Resets the link's age, so that the link is not replaced
+  // Called when the peer says that it is waiting for its disk. Resets the link's age, so that the link is not replaced
   // as stuck: a new link would not bring the answer sooner.
   void renew(const Node& node);
   // Returns an unused link ID. Connections outside the bus, such as port probes, get their IDs here too.

@@ -50,9 +50,9 @@ bus::Header Links::make_header(bus::MessageType type, const Node* to) const {
                 .cluster_ok = availability_->is_serving(),
                 .own = make_own_header(to)};
   if (&primary != self_) h.primary = primary.id;
-  // While this node is a candidate, it sends peers of release 0.1.0 the epoch from before the election. Such a peer
-  // ignores the `stands` flag that marks a candidate, and may read this heartbeat after it has heard of the victory.
-  // The older epoch tells the peer that the heartbeat is outdated. Otherwise it would take the winner's slots away.
+  // A candidate sends peers of release 0.1.0 the epoch from before its election. Such a peer ignores `stands`, the flag
+  // that marks a candidate. If the peer reads this heartbeat after it has heard that we won, it could take our new
+  // slots away again. The older epoch prevents that, because it shows that the heartbeat is outdated.
   const bool is_heartbeat = type == bus::MessageType::kPing || type == bus::MessageType::kPong;
   if (election_->awaits_votes() && is_heartbeat && to != nullptr && to->is_guccho() && to->version.lacks_claims()) {
     h.current_epoch = CurrentEpoch(election_->epoch().value - 1);

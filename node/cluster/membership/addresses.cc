@@ -58,7 +58,7 @@ void Membership::on_header(const Node& sender, const bus::Header& h) {
   const PeerVersion version = sender_version(h);
   if (std::exchange(node.version, version) != version) step_->changed(Urgency::kTick);
   // A peer that has just restarted does not know yet that this node runs Guccho. So it leaves the voter fields out of
-  // its Guccho header (`meant` is false). Keep the previous header in that case.
+  // `h.own`, the Guccho part of the header, and `meant` is false. Keep the previous `own` in that case.
   const bus::OwnHeader own = h.own.value_or(bus::OwnHeader());
   if ((own.meant || !h.own) && std::exchange(node.own, own) != own) step_->changed(Urgency::kTick);
   if (std::exchange(node.offset, h.offset) != h.offset) step_->changed(Urgency::kRefresh);
@@ -76,8 +76,8 @@ void Membership::on_names(const Node& sender, const bus::Extensions& x) {
     step_->changed(Urgency::kTick);
   }
   if (x.shard_id) {
-    // When a Valkey peer first tells us its shard ID, send ours at once. Without it, Valkey would mistake a failover in
-    // our shard for a slot move.
+    // When a Valkey peer first tells us its shard ID, send ours at once. A Valkey node that lacks our shard ID would
+    // mistake a failover in our shard for a slot move.
     if (!std::exchange(node.takes_shard_id, true) && node.version.is_valkey()) gossip_->send_ping(node);
     if (std::exchange(node.shard_id, *x.shard_id) != *x.shard_id) {
       step_->changed(Urgency::kTick);
@@ -105,8 +105,8 @@ void Membership::on_generation(const Node& sender, const bus::Extensions& x) {
   if (std::exchange(node.generation, *x.generation) != *x.generation) step_->changed(Urgency::kTick);
 }
 
-// Adds a node that a gossip entry names. No handshake is needed, since the entry has the node's ID. If another node is
-// at that address, its first answer will show the wrong ID.
+// Adds a node that a gossip entry names. No handshake is needed, since the entry has the node's ID. If a different node
+// runs at the entry's address, we notice that from the ID in its first answer.
 void Membership::learn_node(const bus::Gossip& entry) {
   if ((entry.flags & (bus::kFlagNoAddr | bus::kFlagHandshake)) != 0 || entry.ip.empty() || entry.bus_port == 0) return;
   if (is_banned(entry.id)) return;
@@ -162,7 +162,7 @@ void Membership::on_stranger_at_address(const Node& node, const NodeId& stranger
   nodes_->edit(node).ports_confirmed = false;
   files_->save_later();
   step_->changed(Urgency::kTick);
-  // Also suspect the node, so that it can be marked as failed. Until then, peers gossip its old address as a good one.
+  // Also suspect the node, so that it can get the FAIL flag. Until it does, peers gossip its old address as valid.
   failures_->on_evidence_of_death(node, "another node answers at its address");
 }
 

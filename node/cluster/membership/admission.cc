@@ -47,8 +47,8 @@ bool Membership::may_refuse() const {
 Status Membership::check_joiner(const bus::Header& h, bool after_its_meet) const {
   const bool has_other_shard = h.primary ? *h.primary != self_->id : h.slots != nullptr && !h.slots->empty();
   const bool knows_owners = h.cluster_ok || h.primary || (h.own && h.own->has_data);
-  // Normally, a sender that knows a slot owner counts as having data. That does not hold after its MEET: our answer to
-  // the MEET has told it of our slots.
+  // A sender that knows a slot owner normally counts as having data. But if we have answered the sender's MEET, that
+  // owner may be this node: our answer has told the sender of our slots.
   const bool knows_this_node = after_its_meet && slots_->assigned() != 0;
   const bool has_data = has_other_shard || (knows_owners && !knows_this_node);
   if (has_keys_alone() && !copy_->is_loaded())
@@ -113,8 +113,8 @@ void Membership::report_rival_cluster(std::string_view node) {
                          node));
 }
 
-// Called for a PING from an unknown node. If the sender takes this node for a member of its cluster, this node stops
-// serving alone. It may really be a member that has lost its files, and must not serve empty data to clients.
+// Called for a PING from an unknown node. If the sender treats this node as a member of its cluster, this node stops
+// serving alone. This node might be a member that has lost its nodes.conf and data. It must not serve empty data.
 void Membership::on_strangers_ping(const bus::Header& h) {
   if (!is_lone() || (h.own && h.own->in_handshake) || h.sender == last_refused_) return;
   acceptor_->observe_epoch(CurrentEpoch(1));

@@ -41,7 +41,7 @@ void Membership::forget(const Node& node, Micros ban) {
 Answer Membership::handle(const request::Forget& r) {
   using enum Refusal::Kind;
   const Node* node = nodes_->find(r.node);
-  // Succeed if the node is already forgotten. A tool sends FORGET to each node in turn, and gossip may be faster.
+  // Succeed if the node is already forgotten. A tool sends FORGET to each node in turn, and gossip can arrive first.
   if (node == nullptr && is_banned(r.node)) return "OK";
   if (node == nullptr) return refuse_unknown(r.node);
   if (node == self_) return refuse(kNamesSelf, "ERR I tried hard but I can't forget myself...");
@@ -56,7 +56,7 @@ Answer Membership::handle(const request::Forget& r) {
   return "OK";
 }
 
-// True if no node can be marked as failed, because too few of the nodes that must agree (the judges) are reachable.
+// True if this node reaches too few judges to mark any node as FAIL. A judge is a node whose suspicion counts.
 bool Membership::are_judges_too_few() const {
   const auto present = std::ranges::count_if(*nodes_, [&](const Node* n) {
     return (n == self_ || (links_->is_open(*n) && !n->has(kUnreachable))) && voters_->is_judge(*n);

@@ -97,8 +97,8 @@ bool Membership::on_handshake_answer(const Node& node, const MessageReceived& e)
   take_slots_for_keys();  // Repeat the call from begin_handshake(): the data may still have been loading then.
   if (handshake.opening == Handshake::Opening::kAskWhoAnswers && node.has(bus::kFlagMeet)) {
     handshake.opening = Handshake::Opening::kIdentified;
-    // Refuse a peer that belongs to a separate cluster with the same slots. Only older peers need this check here. A
-    // newer peer runs the same check when it gets our MEET.
+    // Refuse a peer from a separate cluster that has owners for the same slots. We check this here only if the peer
+    // runs an older release. A newer release does the check itself when it gets our MEET.
     if (!sender_version(h).knows_histories() && is_from_rival_cluster(*e.message)) return give_up();
     handshake.is_disputed = known == nullptr && disputes_slots(h) && !has_node_in_common(*e.message);
     gossip_->send_heartbeat(node, bus::MessageType::kMeet);
@@ -128,8 +128,8 @@ void Membership::complete_handshake(const Node& node, const bus::Header& h) {
   step_->log(LogLevel::kDebug, fmt::format("Handshake with node {} completed.", h.sender.view()));
 }
 
-// Called when a message shows that the peer knows this node. Such a message counts only once a handshake timeout has
-// passed since the two met. Until then the peer may still be in its own handshake, and may abandon it.
+// Called when a message shows that the peer knows this node. Ignores the message until one handshake timeout after the
+// two met. Before that, the peer's side of the handshake may be unfinished, and the peer could still abandon it.
 void Membership::note_mutual(const Node& peer) {
   if (may_not_know_us(peer) && now() - *peers_[peer].met_at >= handshake_timeout()) peers_[peer].state = Mutual{};
 }

@@ -30,7 +30,7 @@ class Membership : Context {
   bool is_lone() const;
   // Returns true if a peer was told to forget this node.
   bool is_forgotten() const;
-  // True if this node has completed the handshake, but the peer has not yet shown that it has completed its side.
+  // True if this node has completed its side of the handshake, and has no proof yet that the peer has done the same.
   bool may_not_know_us(const Node& peer) const { return std::holds_alternative<Met>(peers_[peer].state); }
   // True if this node is in a handshake with `node`, and the two disagree on the owner of some slot.
   bool disputes_slots_of(const Node& node) const;
@@ -44,7 +44,7 @@ class Membership : Context {
   // Uses the heartbeat to begin or advance a handshake. Returns false if the other protocols must ignore the heartbeat.
   bool admits_heartbeat(const MessageReceived& e);
   void on_ping(const Node& sender, const MessageReceived& e);
-  // Called when a heartbeat carries digests. A node sends those only to nodes that it knows, so the sender knows us.
+  // Called when a heartbeat carries digests. They prove that the sender knows us, since it sends none to a stranger.
   void on_digests(const Node& sender);
   void repeat_meet(const Node& node);
   bool has_handshake_expired(const Node& node) const;

@@ -10,7 +10,7 @@
 namespace guccho::cluster {
 namespace {
 
-// A replica waits this long before it moves to a primary without working replicas. A failed one may still come back.
+// A replica waits this long before it moves to an orphan, since the orphan's own replica might still come back.
 constexpr Millis kMigrationDelay{5000};
 
 size_t working_replicas(const Node& primary) {

@@ -58,7 +58,7 @@ void Roles::follow(const Node& primary, const std::string& reason) {
   files_->save_state_file();
   files_->save_now();
   step_->emit(SetReplicaOf{primary.id, reason});
-  // Announce the new role now. If the new primary restarts without its data, it must know that this replica has a copy.
+  // Announce the new role now. Should the new primary restart empty, it must already know that we have a copy.
   gossip_->broadcast_pong();
 }
 
