@@ -1,7 +1,7 @@
 // In a re-election, a primary is elected again after a candidate for its role has gone down. That is safe even if the
 // candidate had won. The candidate needs a majority for each in-sync set and slot move, and the re-election needs one
-// too. Any two majorities share a voter. If that voter re-elected the primary first, it rejects the candidate's set or
-// move. If it accepted the set or move first, it knows that the candidate won, and refuses the re-election.
+// too. Any two majorities share a voter. A voter that re-elected the primary first rejects the candidate's set or move.
+// A voter that accepted the set or move first knows that the candidate won, and refuses the re-election.
 #include "node/cluster/reelection/reelection.h"
 
 #include <fmt/core.h>
@@ -51,8 +51,9 @@ bool Reelection::is_needed() const {
 }
 
 // True if the votes show that no majority has accepted the claim of this primary's running slot move. A re-election
-// cancels the move, so this primary must not win without that proof. It is enough that half of the voters had not
-// stored the claim when they voted. This node counts too if it lacks the claim, since so would its successor.
+// cancels the move, which is safe only if the move is undecided. The proof is that at least half of the voters had not
+// stored the claim when they voted. This primary counts among them if it has not stored the claim, because its
+// successor would not have the claim either.
 bool Reelection::rules_out_claim(const Collecting& attempt) const {
   std::vector<NodeId> others(attempt.votes.accepted().begin(), attempt.votes.accepted().end());
   std::erase_if(others, [&](const NodeId& id) { return attempt.claim_holders.contains(id); });
@@ -111,8 +112,9 @@ void Reelection::review() {
 void Reelection::learn_of_failed_candidates(const bus::Ledger& ledger) {
   for (const bus::OpenVote& vote : ledger.votes) {
     if (!is_slot_owner(*self_) || !is_for_failed_rival(vote, *self_)) continue;
-    // A peer reports a vote for a failed candidate. During a slot move, keep that vote in memory only. Storing it in
-    // the acceptor would stop this node from accepting the move's claim, which the other voters may still accept.
+    // A peer reports a vote for a candidate that is marked FAIL. During a slot move, keep that vote in memory only.
+    // With the vote stored in the acceptor, this node would refuse the move's claim, while the other voters could still
+    // accept the claim.
     moves_->has_open_claim() ? void(rival_during_move_ = vote) : acceptor_->remember_vote(vote);
   }
 }

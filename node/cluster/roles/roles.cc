@@ -58,7 +58,8 @@ void Roles::follow(const Node& primary, const std::string& reason) {
   files_->save_state_file();
   files_->save_now();
   step_->emit(SetReplicaOf{primary.id, reason});
-  // Announce the new role now. Should the new primary restart empty, it must already know that we have a copy.
+  // Announce the new role now. If the new primary restarts without its data, it must already know that this node has a
+  // copy. Otherwise it would serve empty slots instead of waiting for this node to take over.
   gossip_->broadcast_pong();
 }
 
@@ -67,9 +68,9 @@ void Roles::follow_primary_of_primary() {
   if (next != nullptr) follow(*next, "our primary became a replica itself");
 }
 
-// Records that the peer has become a replica. Its former replicas are marked as having no known primary until they
-// announce one. This node is the exception: it keeps the peer as its primary, so that follow_primary_of_primary() can
-// find the node that the peer now follows.
+// Records that the peer has become a replica. The peer's former replicas are marked as having no known primary until
+// they announce one. If this node is one of them, it keeps the peer as its primary, so that follow_primary_of_primary()
+// can find the node that the peer now follows.
 void Roles::demote_peer(const Node& peer) {
   slots_->unassign_all(peer);
   nodes_->make_replica(peer);

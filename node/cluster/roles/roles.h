@@ -23,7 +23,7 @@ class Roles : Context {
   // Makes this replica a primary, with the slots of its old primary.
   void take_over(const std::string& reason);
   void follow(const Node& primary, const std::string& reason);
-  // If this replica's primary has itself become a replica, follows that node's primary.
+  // If this node follows a peer that has itself become a replica, follows the peer's primary instead.
   void follow_primary_of_primary();
   void on_heartbeat(const Node& sender, const bus::Header& h);
   Answer handle(const request::Replicate& r);

@@ -27,8 +27,9 @@ bool is_majority_of(const bus::VoterList& list, const auto& holds) {
 void Voters::adopt(const bus::VoterList& next, MadeBy by) {
   const bool has_new_founder = next.founder != list().founder;
   if (has_new_founder) rival_ = {};
-  // Voters add a node to their list only if the node already holds an earlier version of it. So if `next` names this
-  // node, this node once held such a version. If the founder is new to it, it has lost that version and its promises.
+  // Voters add a node only if it already holds an earlier version of their list. So if `next` names this node, this
+  // node once held such a version. If this node's present list has another founder, or there is none, this node has
+  // lost that version and the promises made under it.
   if (has_new_founder && by == MadeBy::kOthers && is_on_list(next, self_->id)) has_forgotten_ = true;
   hold({.list = next, .unsure = by == MadeBy::kOthers && (has_new_founder ? has_forgotten_ : is_unsure())});
   held_since_ = now();
@@ -40,19 +41,21 @@ void Voters::adopt(const bus::VoterList& next, MadeBy by) {
   files_->save_nodes_conf();  // The epoch that arrived with the list is saved in nodes.conf.
   step_->changed(Urgency::kNow);
   step_->notice(fmt::format("Voter list version {}: {}", next.version, describe(next)));
-  // Announce the new list now: if this node fails, voters elect its replica only if they know which list it held.
+  // Announce the new list now. If this node goes down, the voters elect one of its replicas only if they know which
+  // list this node held.
   if (has_new_founder) gossip_->broadcast_pong();
 }
 
 // Starts a new voter list with this node as its only voter. A list is identified by its founder ID, normally the ID of
-// the node that started it. A node that has lost its state may have used that ID already, so it takes a random one.
+// the node that started the list. A node that has lost its state might have started an earlier list under its own ID,
+// so it uses a random founder ID to keep the two lists apart.
 void Voters::found_list(uint64_t version, bool primaries) {
   const NodeId founder = has_forgotten_ ? step_->rng.node_id() : self_->id;
   adopt({.version = version, .founder = founder, .primaries = primaries, .voters = {self_->id}}, MadeBy::kUs);
 }
 
-// True if this node may start the cluster's first voter list. It must be the slot owner with the smallest ID, all peers
-// must be reachable, and none of them may hold a list.
+// True if this node may start the cluster's first voter list. This node must be the slot owner with the smallest ID.
+// Every peer must be reachable and hold no list.
 bool Voters::may_found_small_list() const {
   if (!is_slot_owner(*self_) || slots_->assigned() < kSlotCount || wants_primaries()) return false;
   // Wait while the voters decide on a slot move (a claim). The move may have created a third slot owner, and the other
@@ -65,9 +68,9 @@ bool Voters::may_found_small_list() const {
 }
 
 // Exchanges ledgers (the known slot owners, votes and claims) with each peer, and returns true once all have answered.
-// Called before this node founds a small list, when at most two primaries own slots. A peer with an outdated view might
-// still count three slot owners, and two of those could elect it without this node's vote. Our ledger corrects the
-// peer's view, and the peer's ledger tells us of any election so far.
+// Called before this node founds a small list, when at most two primaries own slots. A replica with an outdated view
+// might still count three slot owners, and win an election with two votes, neither of them from this node. This node's
+// ledger corrects such a view, and the peers' ledgers reveal any election so far.
 bool Voters::collect_promises() {
   bool has_all = true;
   for (const Node* n : *nodes_) {
@@ -96,8 +99,9 @@ void Voters::on_promises_request(const Node& sender) {
   gossip_->send_ping(sender);
 }
 
-// True if the list `other` can still decide something: it lets the slot owners vote, or a majority of its voters is
-// reachable and holds a version of it. A node that adopted a dead list could not serve.
+// True if the list `other` can still decide something. Either `other` lets the slot owners vote, or a majority of its
+// voters is reachable and holds a version of `other`. With any other list, this node would reach no majority and could
+// not serve.
 bool Voters::is_alive(const bus::VoterList& other) const {
   return other.primaries || is_majority_of(other, [&](const NodeId& id) {
            const Node* node = nodes_->find(id);
@@ -105,8 +109,9 @@ bool Voters::is_alive(const bus::VoterList& other) const {
          });
 }
 
-// True if this node may adopt `other` as its first list. If `other` would take the vote away from the slot owners, most
-// of them must hold it already. Otherwise its voters would not know what the slot owners have decided.
+// True if this node may adopt `other` as its first list. If `other` would take the vote away from the slot owners, a
+// majority of the slot owners must hold `other` already. Otherwise the listed voters would not know what the slot
+// owners have decided.
 bool Voters::may_begin_with(const bus::VoterList& other) const {
   if (other.primaries) return true;
   if (!is_alive(other)) return false;
@@ -117,8 +122,8 @@ bool Voters::may_begin_with(const bus::VoterList& other) const {
 }
 
 // True if this node should drop its list and adopt the unrelated list `other`. A voter can safely leave a list of one
-// or two voters, because the rest are no majority. The list's other holders follow when they see that the voter has
-// left. A list of three or more voters must first shrink to two, by the vote of its own majority.
+// or two voters, because the remaining voter, if any, is no majority. The other nodes with that list see that the voter
+// has left, and adopt `other` too. A list of three or more voters must first shrink to two by a majority vote.
 bool Voters::should_give_up_for(const bus::VoterList& other) const {
   if (!is_alive(other)) return false;
   const auto may_still_hold = [&](const NodeId& id) {
@@ -161,8 +166,8 @@ void Voters::on_rival_list(const Node& sender, const bus::VoterList& other) {
 }
 
 void Voters::on_voter_list(const Node& sender, const bus::VoterList& told) {
-  // With `acknowledge replica`, ask for the sender's ledger before adopting its list, in case this node missed
-  // elections. Without the ledger, this node would count replaced primaries as voters, and confirm their in-sync sets.
+  // With `acknowledge replica`, get the sender's ledger before adopting the sender's list. This node might have missed
+  // elections. It would then count replaced primaries as voters, and confirm their in-sync sets.
   const bool is_newer = list().version == 0 || (told.founder == list().founder && told.version > list().version);
   if (is_newer && config_.acknowledge_replica && sender.version.knows_claims() &&
       handovers_[sender].list_tag != electorate_tag(told)) {
@@ -171,8 +176,8 @@ void Voters::on_voter_list(const Node& sender, const bus::VoterList& told) {
   if (told.version == 0 || !files_->can_save()) return;
   if (list().version == 0) return may_begin_with(told) ? adopt(told) : report_list_not_taken(sender, told);
   if (told.founder != list().founder) return on_rival_list(sender, told);
-  // Two different lists can be decided for one version, if the slot owners vote too (a joint list) and change during
-  // the agreement. All nodes then keep the list whose voter IDs sort first.
+  // Under a joint list, the slot owners vote too. If the set of slot owners changes during the agreement, two different
+  // lists can be decided for one version. All nodes then keep the list whose voter IDs sort first.
   if (is_newer || (told.version == list().version && told.voters < list().voters)) adopt(told);
 }
 

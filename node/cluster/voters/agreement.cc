@@ -1,4 +1,4 @@
-// The voters agree on the next version of the list by single-decree Paxos. Each answer is on disk before it leaves.
+// The voters agree on the next version of the list by single-decree Paxos. A voter saves each answer before sending it.
 #include <tuple>
 
 #include "node/cluster/acceptor/acceptor.h"
@@ -41,8 +41,8 @@ void Voters::tick() {
   }
   end_overdue_proposal();
   if (proposer_.phase != Proposer::Phase::kIdle || now() < proposer_.not_before) return;
-  // If this voter accepted a list long ago and has heard no decision, propose that list again: its proposer may have
-  // gone down. Until a list is decided, this voter does not count as steady (see is_steady_voter()).
+  // If this voter accepted a list long ago and has heard no decision, the proposer might have gone down. Propose the
+  // list again, because this voter does not count as steady until a list is decided (see is_steady_voter()).
   const bool is_abandoned = saved_.accepted.version != 0 && (list().chosen || saved_.accepted.chosen) &&
                             now() - accepted_at_ > 3 * kProposalTimeout;
   if (is_abandoned && is_voter(*self_)) {
@@ -77,8 +77,9 @@ void Voters::ask(Proposer::Phase phase) {
   on_answer(self_->id, answer(question));
 }
 
-// Sends this node's ledger (the slot owners, votes and claims that it knows), and then the ballot. A majority of a
-// later list may share no voter with a majority of this one, so each change of the list must pass the promises on.
+// Sends this node's ledger (the slot owners, votes and claims that it knows), and then the ballot. After several
+// changes, a majority of the new list might include no voter that made an earlier promise. So the voters exchange their
+// ledgers at each change, or that promise could be broken.
 void Voters::send_ballot(const Node& to, bus::ElectorateBody body) {
   if (!can_read(to, body.value)) return;
   links_->send_claim(to, bus::ClaimBody::Step::kPromises);
@@ -96,8 +97,9 @@ bus::ElectorateBody Voters::answer(const bus::ElectorateBody& question) {
     if (question.founder == list().founder && question.version <= list().version) reply.value = list();
     return reply;
   }
-  // Accept only a safe change of the list. The check normally uses the present slot owners. But a value that a voter
-  // has accepted before may be decided already, so it must stay acceptable even if the slot owners have changed since.
+  // Accept only a safe change of the list. The check normally compares the proposed voters with the present slot
+  // owners. That comparison is skipped for a value that some voter has accepted before: the value might be decided
+  // already, so it must stay acceptable even if the slot owners have changed since.
   const bool is_accept = question.step == BallotStep::kAccept;
   if (is_accept &&
       !is_one_change(list(), question.value, question.accepted_round != 0 ? question.value.voters : slot_owners()))
@@ -116,7 +118,7 @@ bus::ElectorateBody Voters::answer(const bus::ElectorateBody& question) {
   accepted_at_ = now();
   step_->changed(Urgency::kTick);
   // Tell the slot owners at once that this voter has accepted a next list. A primary that reaches just half of the
-  // voters may serve only while none of those voters has accepted one (see meets_every_majority()).
+  // voters must stop serving when one of them accepts a next list (see meets_every_majority()).
   for (const Node* n : *nodes_) {
     if (n != self_ && is_slot_owner(*n) && n->is_guccho() && is_voter(*n)) gossip_->send_ping(*n);
   }
@@ -143,7 +145,8 @@ void Voters::on_refusal(const bus::ElectorateBody& reply) {
 }
 
 void Voters::on_answer(const NodeId& voter, const bus::ElectorateBody& reply) {
-  // Ignore an answer after the timeout. By then, its sender may have restarted and lost its promise (lost_promises.cc).
+  // Ignore an answer that arrives after the timeout. The voter might have restarted and lost its promise meanwhile.
+  // Such a voter waits only a little longer than the timeout before it votes again (lost_promises.cc).
   if (proposer_.phase == Proposer::Phase::kIdle || now() - proposer_.started > kProposalTimeout) return;
   if (reply.version != list().version + 1 || reply.founder != list().founder) return;
   if (reply.ballot_round != proposer_.round || reply.ballot_node != self_->id) return;
@@ -152,7 +155,8 @@ void Voters::on_answer(const NodeId& voter, const bus::ElectorateBody& reply) {
   if (reply.step != (is_preparing ? BallotStep::kPromise : BallotStep::kAccepted)) return;
   if (std::ranges::count(proposer_.answers, voter) != 0) return;
   proposer_.answers.push_back(voter);
-  // Propose the value that was accepted in the greatest ballot instead of our own, since it may be decided already.
+  // A value that a voter has accepted might be decided already. So drop our own value, and propose the one that was
+  // accepted in the greatest ballot.
   const Ballot accepted_in{reply.accepted_round, reply.accepted_node};
   if (is_preparing && reply.value.version != 0 && accepted_in > proposer_.accepted_in) {
     proposer_.accepted_in = accepted_in;

@@ -16,7 +16,7 @@ namespace {
 // The list changes only after the wanted set of voters has stayed the same for this long, because each change cancels
 // the running elections.
 constexpr Millis kTargetSettles{1000};
-// A failed voter keeps its seat for this many node timeouts.
+// A voter that is marked FAIL stays on the list for this many node timeouts.
 constexpr int kSeatKept = 10;
 
 }  // namespace
@@ -30,9 +30,9 @@ bool ListPlanner::holds_our_list(const Node& node) const {
          (node.generation_heard && links_->is_reachable(node) && !node.own.unsure && voters_->names_our_list(node.own));
 }
 
-// True if this cluster was joined with another one. One sign is a slot owner with an unrelated voter list. The other is
-// that at least half of the slot owners hold no list. Those owners would never adopt this node's list, because they
-// wait until most slot owners hold it (see may_begin_with()).
+// True if this cluster was joined with another one. One sign is a slot owner with an unrelated voter list. The other
+// sign is that at least half of the slot owners hold no list. Those owners would never adopt this node's list: each of
+// them waits until a majority of the slot owners holds the list (see may_begin_with()).
 bool ListPlanner::has_joined_another_cluster() const {
   size_t without_list = 0;
   for (const Node* n : *nodes_) {
@@ -78,7 +78,7 @@ bool ListPlanner::may_worsen_balance(const VoterChoice& choice) const {
   return !knows_all_places && choice.survives < (zones.size() > 1 ? FailureDomain::kZone : FailureDomain::kMachine);
 }
 
-// Returns true if an election is under way, or if an unreachable voter may return soon.
+// Returns true if an election is under way, or if an unreachable voter might return soon.
 bool ListPlanner::is_unsettled() const {
   return std::ranges::any_of(*nodes_, [&](const Node* n) {
     if (links_->is_reachable(*n)) return n->own.stands;
@@ -100,9 +100,9 @@ bus::VoterList ListPlanner::with_seat_changed(const NodeId& id) const {
   return next;
 }
 
-// Returns the list with one voter added or removed, to bring it closer to `target`. It adds unless the list is longer
-// than `target`. An addition prefers the zone, and then the machine, with the fewest voters. A removal prefers an
-// unreachable voter, and then the zone and machine with the most voters.
+// Returns the next version of the list, one voter closer to `target`. Removes a voter if the list is longer than
+// `target`, and otherwise adds one. An addition prefers the zone, and then the machine, with the fewest voters. A
+// removal prefers an unreachable voter, and then the zone and machine with the most voters.
 ListPlanner::Plan ListPlanner::step_towards(const std::vector<NodeId>& target) const {
   const bool adds = list().voters.size() <= target.size();
   std::vector<const Node*> due;
@@ -144,14 +144,14 @@ ListPlanner::Plan ListPlanner::return_to_classic() {
   if (voters_->is_small_list() || has_joined_another_cluster()) return next_classic_list();
   size_t present = 0;
   for (const Node* n : *nodes_) {
-    // The normal way back is a joint list, under which both the listed nodes and the slot owners vote. A voter of an
-    // older release cannot read such a list. So change the list one voter at a time instead.
+    // The vote normally returns to the slot owners through a joint list, under which both groups vote. A node of an
+    // older release cannot read a joint list. If such a node would have to vote, change one voter at a time instead.
     if (n->version.lacks_healing() && (has_seat(*n) || is_slot_owner(*n))) return next_classic_list();
     present += is_slot_owner(*n) && holds_our_list(*n) ? 1 : 0;
   }
   if (!voters_->wants_primaries()) return next_version(false);
-  // Let the slot owners vote again only if a majority of them is running. Until then, keep the listed voters, which can
-  // elect replacements for the failed owners.
+  // Let the slot owners vote again only if a majority of them is reachable and holds this list. Until then, keep the
+  // listed voters, which can elect replacements for the owners that are down.
   return 2 * present > voters_->slot_owner_count() ? joint_list(list().voters) : keep_chosen();
 }
 

@@ -15,9 +15,9 @@ bus::VoterList ListPlanner::next_version(bool is_chosen) const {
   return {.version = list().version + 1, .founder = list().founder, .voters = list().voters, .chosen = is_chosen};
 }
 
-// The proposer is the reachable voter with the smallest ID. If any voter owns slots, only slot owners are considered.
-// That limit does not apply to a list chosen by zone. Peers of an older release are skipped: they could not finish a
-// switch between slot owners and chosen voters (a joint list).
+// The proposer is the reachable voter with the smallest ID. Unless the list is chosen by zone, voters that own slots
+// come before all others. Peers of an older release are skipped: they cannot read a joint list, so they could not
+// finish a switch between slot owners and chosen voters.
 bool ListPlanner::is_proposer() const {
   const auto is_ours = [&](const Node* n) { return voters_->is_voter(*n) && !voters_->has_another_founder(*n); };
   const bool needs_owner =
@@ -42,8 +42,8 @@ ListPlanner::Plan ListPlanner::next_list() {
   return list().primaries ? joint_list(target_) : next_version(true);
 }
 
-// Shrinks the list so that it can be given up for another cluster's list. Returns it without one voter, never this
-// node. Returns nullopt once fewer than three voters are left.
+// Returns the list with one voter removed, never this node, or nullopt once fewer than three voters are left. Only a
+// list that small can be given up for another cluster's list.
 ListPlanner::Plan ListPlanner::yield_to_rival() const {
   if (!decides_by_vote(list())) return std::nullopt;
   bus::VoterList next = next_version(false);
@@ -52,7 +52,8 @@ ListPlanner::Plan ListPlanner::yield_to_rival() const {
 }
 
 // True if voters may be added now. The only voter of a new list waits briefly until all reachable nodes hold the list,
-// and then adds them all at once. If it added just one and that node went down, the list could no longer change.
+// and then adds them all at once. A list of two voters needs both for a majority, so it could no longer change if the
+// second voter went down.
 bool ListPlanner::may_add_newcomers() const {
   if (list().voters.size() != 1 || voters_->held_since() <= now() - kFoundingDelay) return true;
   return std::ranges::none_of(*nodes_, [&](const Node* n) {

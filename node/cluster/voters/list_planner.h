@@ -19,8 +19,8 @@ class ListPlanner : Context {
   bool is_proposer() const;
   // Returns the next version to propose, or nullopt if the list should stay as it is.
   std::optional<bus::VoterList> next_list();
-  // True if the cluster may switch to voters chosen by zone and machine. All nodes must answer and support that. The
-  // choice must have been stable for a while, and must be an improvement on the present voters.
+  // True if the cluster may switch to voters chosen by zone and machine. Every node must be reachable and support the
+  // switch. The wanted set of voters must have stayed the same for a while, and must be better than the present set.
   bool may_begin_to_choose();
 
  private:

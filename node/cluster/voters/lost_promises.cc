@@ -1,8 +1,9 @@
-// Handles a voter that has lost its promises, through the loss of its state file or a soft CLUSTER RESET. It may have
-// helped to decide a newer voter list and forgotten that, so it stops voting.
+// Handles a voter that has lost its promises, through the loss of its state file or a soft CLUSTER RESET. The voter
+// might have helped to decide a newer voter list and forgotten that, so it stops voting.
 //
-// The voter resumes once it knows that no newer list exists. A newer list needs a majority to accept it, and each
-// message says whether its sender has accepted one. So no newer list exists if half of the voters have accepted none.
+// The voter resumes once it knows that no newer list was decided. A decision needs a majority to accept the list, and
+// each message says whether its sender has accepted one. If half of the voters have accepted none, the rest are no
+// majority.
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/voters/voters.h"
@@ -10,7 +11,7 @@
 namespace guccho::cluster {
 namespace {
 
-// A voter that has lost its promises waits this long. By then, each proposal that relied on one of them has timed out.
+// A voter that has lost its promises waits this long. By then, each proposal that relied on a lost promise has ended.
 constexpr Millis kProposalsEnded{1500};
 
 }  // namespace
@@ -33,8 +34,8 @@ void Voters::start() {
       "others have shown that nothing depends on that.");
 }
 
-// Drops the voter list for CLUSTER RESET. After a soft reset the node keeps its ID, and may rejoin its cluster without
-// its promises. So if it held a list, it becomes unsure, and does not vote for now.
+// Drops the voter list for CLUSTER RESET. After a soft reset the node keeps its ID, so it could rejoin its cluster as
+// the same voter and break the promises that it has lost. If the node held a list, it therefore becomes unsure.
 void Voters::reset(bool is_hard) {
   has_forgotten_ = !is_hard && (has_forgotten_ || list().version != 0);
   hold({.unsure = has_forgotten_});
@@ -43,14 +44,15 @@ void Voters::reset(bool is_hard) {
   proposer_ = {};
 }
 
-// True if the peer is reachable, holds the same list as this node, and has accepted no next version. This information
-// is always newer than the loss of this node's promises, because a start and a reset clear what the peers have said.
+// True if the peer is reachable, holds the same list as this node, and has accepted no next version. The peer must have
+// said so after this node lost its promises, since an older message could predate a list that this node helped to
+// decide. No check is needed for that: a restart and a reset both erase what the peers have said.
 bool Voters::shows_our_list(const Node& node) const {
   return links_->is_reachable(node) && node.own.meant && is_steady_voter(node);
 }
 
-// True if the peers confirm that the slot owners vote, and not a list. The lost state then does not matter: it was
-// about a voter list, and the epoch of this node's last vote is still in nodes.conf.
+// True if the peers confirm that the slot owners vote, rather than listed nodes. The lost promises then do not matter,
+// because they were about a voter list. The epoch of this node's last vote in an election is still in nodes.conf.
 bool Voters::peers_say_primaries_vote() const {
   if (votes_by_list() || !wants_primaries()) return false;
   bool is_told = false;

@@ -1,5 +1,5 @@
-// Replaces a list whose majority is gone. The voters can never agree on a change of such a list, so this takes an order
-// from an administrator or the operator.
+// Replaces a list whose majority is gone. The remaining voters can never agree on a change, so an administrator or the
+// operator must order the replacement.
 #include <fmt/core.h>
 
 #include "node/cluster/links/links.h"
@@ -19,8 +19,8 @@ size_t Voters::known_voters() const {
       std::ranges::count_if(list().voters, [&](const NodeId& id) { return nodes_->contains(id); }));
 }
 
-// True if this slot owner is one of two voters and the other one was forgotten. The other voter cannot have decided
-// anything alone, so this node may go on without it.
+// True if this slot owner is one of two voters, and the other voter was removed by CLUSTER FORGET. One of two voters is
+// no majority, so the other voter cannot have decided anything alone, and this node may go on without it.
 bool Voters::is_left_alone() const {
   if (list().primaries || list().voters.size() != 2 || may_have_accepted()) return false;
   return is_on_list(list(), self_->id) && is_slot_owner(*self_) && known_voters() == 1;

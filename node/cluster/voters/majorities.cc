@@ -11,8 +11,9 @@ void Voters::hold(ElectorateState state) {
   list_digest_ = electorate_digest(list());
 }
 
-// A single Redis replica is enough to make the slot owners vote. If it stands for election, it counts only the slot
-// owners' votes. A majority of them might share no voter with a majority of a voter list.
+// A single Redis replica is enough to make the slot owners vote, because a Redis replica counts only the slot owners'
+// votes. If listed nodes voted instead, the slot owners could elect that replica while the listed nodes elected
+// another.
 bool Voters::wants_primaries() const {
   return slot_owner_count() >= kMinVoters || std::ranges::any_of(*nodes_, [](const Node* n) {
            return n->is_redis() && (n->is_replica() || n->owns_slots());
@@ -60,8 +61,8 @@ bool Voters::is_steady_voter(const Node& node) const {
 bool Voters::may_elect_for(const Node& primary, uint64_t candidate_tag) const {
   const uint64_t tag = primary.own.electorate_tag;
   if (tag != 0 && same_founder(tag, candidate_tag)) return true;
-  // The primary is not known to hold the candidate's list. Refuse if this node knows that the primary uses other
-  // voters. If it has not heard from the primary since its own start, it assumes that both use the same voters.
+  // The primary is not known to hold the candidate's list. Refuse if the primary is known to use other voters. If this
+  // node has not heard from the primary since this node started, assume that primary and candidate use the same voters.
   return votes_by_list() ? !primary.own.meant && !primary.is_redis() : !primary.own.by_list;
 }
 
@@ -92,14 +93,14 @@ bool Voters::reaches_quorum() const {
   return reached.is_majority();
 }
 
-// If only the listed nodes vote, it is enough to hear half of them, since the other half is no majority. But the heard
-// voters must not have accepted a next list. That list could be shorter, and the other half could be a majority of it.
+// If only the listed nodes vote, it is enough to hear half of them, since the unheard half is no majority. But the
+// heard voters must not have accepted a next list: the unheard half could be a majority of a shorter list.
 bool Voters::meets_every_majority(const Tally& heard, const Tally& steady) const {
   return heard.is_majority() || (!votes_by_primaries() && !may_have_accepted() && steady.prevents_majority());
 }
 
-// True if this node may have been replaced without knowing it. It has lost its voter list, and the cluster has fewer
-// than three slot owners. The other nodes may still hold that list, and may have used it to elect a replacement.
+// True if this node might have been replaced without knowing it. This node has lost its voter list, and the slot owners
+// are too few to elect anybody. But the other nodes might still hold the list, and have elected a replacement under it.
 bool Voters::may_be_replaced_unseen() const {
   return is_unsure() && list().version == 0 && !is_alone_by_order_ && slot_owner_count() < kMinVoters &&
          nodes_->size() >= kMinVoters;

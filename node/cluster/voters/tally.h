@@ -21,8 +21,8 @@ class Tally {
   Tally(const bus::VoterList& list, Group listed, Group primaries)
       : list_(list), listed_(listed), primaries_(primaries) {}
 
-  // Counts the node if it is a voter. Pass `may_have_successor` for a primary that an election may have replaced. Such
-  // a node still counts among the listed voters, but not among the slot owners.
+  // Counts the node if it is a voter. Set `may_have_successor` for a primary that an election might have replaced. Such
+  // a primary still counts among the listed voters, but not among the slot owners.
   void add(const Node& node, bool may_have_successor = false) {
     if (is_on_list(list_, node.id)) ++listed_.counted;
     if (is_slot_owner(node) && !may_have_successor) ++primaries_.counted;

@@ -1,4 +1,4 @@
-// Chooses voters so that each zone has less than half of them. If that is impossible, it tries the same for machines.
+// Chooses voters so that each zone has less than half of them or, failing that, so that each machine does.
 #pragma once
 
 #include <cstdint>
@@ -12,8 +12,8 @@ namespace guccho::cluster {
 
 // The list is kept short because each voter syncs a file for each election and each slot move.
 inline constexpr size_t kMaxChosenVoters = 15;
-// If more nodes than this would vote, the cluster chooses a shorter list even if it cannot spread the voters over zones
-// or machines. This limits traffic, since each voter watches all nodes.
+// If more nodes than this would vote, the cluster switches to a shorter list, even one that is not spread over zones or
+// machines. Each voter watches all nodes, so fewer voters cause less traffic.
 inline constexpr size_t kMaxClassicVoters = 32;
 
 struct Nominee {
@@ -32,8 +32,8 @@ struct VoterChoice {
   FailureDomain survives = FailureDomain::kNode;
 };
 
-// Returns the longest list that keeps a majority when any one zone fails. If there is none, it tries the same for one
-// machine, and then for one node. At each level, it uses unreachable nominees only if it finds no list without them.
+// Returns the longest list that keeps a majority when any one zone fails. If there is none, tries the same for one
+// machine, and then for one node. At each level, unreachable nominees are used only if no list exists without them.
 VoterChoice choose_voters(std::span<const Nominee> nominees);
 
 }  // namespace guccho::cluster

@@ -13,7 +13,7 @@ inline constexpr size_t kMinVoters = 3;
 // A node starts the first voter list only after the slot owners have been unchanged for this long. In a new cluster,
 // several nodes become primaries at the same time, and each of them would otherwise start its own list.
 inline constexpr Millis kFoundingDelay{2000};
-// After two clusters were joined, the other cluster's list counts as gone once no peer has shown it for this long.
+// After two clusters were joined, this node forgets the other cluster's list once no peer has sent it for this long.
 inline constexpr Millis kRivalForgotten{10000};
 
 bool is_on_list(const bus::VoterList& list, const NodeId& id);

@@ -51,8 +51,8 @@ class Voters : Context {
   bool wants_primaries() const;
   // True if this node's list is in force and has fewer than three voters. Such a *small list* elects nobody.
   bool is_small_list() const { return votes_by_list() && !decides_by_vote(list()); }
-  // True if this node has accepted a next list of fewer than three voters. That list may be decided already, so this
-  // node must neither vote nor stand for election under the present list.
+  // True if this node has accepted a next list of fewer than three voters. That list elects nobody and might be decided
+  // already, so this node must neither vote nor stand for election under the present list.
   bool accepted_small_list() const;
   bool no_automatic_failover() const;
   // True if this node is on a list of one or two voters, and has accepted no next list. Every majority then includes
@@ -63,7 +63,7 @@ class Voters : Context {
   bool has_forgotten() const { return has_forgotten_; }
   // True if this node has accepted a next version of the list, or cannot rule that out.
   bool may_have_accepted() const { return saved_.accepted.version != 0 || is_unsure(); }
-  // Returns when this node adopted its list, or nullopt if the list came from the state file.
+  // Returns the time at which this node adopted its list, or nullopt if the list came from the state file.
   std::optional<Instant> held_since() const { return held_since_; }
   // True if two clusters were joined, and this node's list must give way to the other cluster's list.
   bool yields_to_rival() const { return rival_.heard_at > now() - kRivalForgotten; }
@@ -79,8 +79,8 @@ class Voters : Context {
   // True if `node` holds the same list as this node and has accepted no next version. Such a *steady* voter has not
   // helped to decide a later version of the list, and has not voted under one.
   bool is_steady_voter(const Node& node) const;
-  // True if this voter is allowed to vote for a successor of `primary`. It must not if the primary's list is unrelated
-  // to the candidate's (`candidate_tag`): the primary's voters could elect a second replica in the same epoch.
+  // True if this voter is allowed to vote for a candidate to replace `primary`. The candidate's list (`candidate_tag`)
+  // must not be unrelated to the primary's. Otherwise each set of voters could elect its own replica in one epoch.
   bool may_elect_for(const Node& primary, uint64_t candidate_tag) const;
 
   // --- counting (majorities.cc) ---
@@ -92,8 +92,8 @@ class Voters : Context {
   size_t judges_needed() const { return (is_small_list() ? slot_owner_count() : voter_count()) / 2 + 1; }
   bool reaches_quorum() const;
   // True if every possible majority includes one of the `heard` voters. That holds if `heard` is a majority. If only
-  // the listed nodes vote, half of them is enough too, but then only the `steady` ones count (see is_steady_voter()).
-  // This node must be steady as well in that case.
+  // the listed nodes vote, it also holds if this node is steady (see is_steady_voter()) and `steady` counts at least
+  // half of the voters.
   bool meets_every_majority(const Tally& heard, const Tally& steady) const;
   // Returns the cached counts, which may be stale. update_census() and slot_owner_count() refresh them.
   const Census& census() const { return census_; }
@@ -114,7 +114,7 @@ class Voters : Context {
   void on_promises_request(const Node& sender);
 
   // --- voters that are gone (lost_voters.cc) ---
-  // True if CLUSTER FORGET must not remove `node`, because the other reachable voters are too few to change the list.
+  // True if CLUSTER FORGET must keep `node`: without its vote, the reachable voters are too few to change the list.
   bool is_vote_needed(const Node& node) const;
   void report_lost_voters();
   // Called for CLUSTER FAILOVER TAKEOVER on a primary. If so many voters were forgotten that no majority is left, makes
@@ -150,7 +150,7 @@ class Voters : Context {
     std::optional<Instant> heard_at;
     NodeId logged_founder;  // identifies the last list whose rejection was logged, to log it only once
   };
-  // When a peer last passed on its promises for a change of the voter list, and which list it held then.
+  // The time at which a peer's ledger last arrived in a Promises message, and the tag of the list that the peer held.
   struct Handover {
     Instant at{};
     uint64_t list_tag = 0;
