@@ -72,7 +72,7 @@ void Acceptor::promise(const Proposal& proposal) {
       if (epochs_.abstain_up_to(proposal.epoch)) files_->save_now();
       return;
     case Decision::kInSyncSet:
-      // The set was already stored when it arrived. That needs no check, since a set can only prevent an election.
+      // This node stored the set on arrival, without a check. That is safe, since a set can only prevent an election.
       return require(sets_.of(proposer->id) == proposal.set,
                      "a voter confirms only the newest in-sync set that it has");
   }
@@ -151,8 +151,9 @@ bus::Ledger Acceptor::ledger() const {
   for (const Node* n : *nodes_) {
     if (is_slot_owner(*n)) ledger.owners.push_back({n->config_epoch, n->id, slots_->claimed_by(*n)});
   }
-  // Sort by epoch, so that the receiver applies the changes in order. Otherwise a slot's old owner could get a newer
-  // epoch first, and that epoch would keep the slot from passing to its new owner.
+  // Sort by epoch, so that the receiver applies the changes in order. Say a slot moved from A to B in epoch 5, and A
+  // then took epoch 6. A receiver that learned A's epoch first would still have the slot at A, and would reject B as
+  // the older owner.
   std::ranges::stable_sort(ledger.owners, {}, &bus::UpdateBody::config_epoch);
   return ledger;
 }

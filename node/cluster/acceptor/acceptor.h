@@ -36,7 +36,7 @@ class Acceptor : Context {
   void refuse_for_good(const bus::Claim& claim);
 
   // --- this node as a proposer ---
-  // Begins and returns an epoch in which this node has not voted. It leaves `skipped` epochs free for other candidates.
+  // Begins and returns an epoch in which this node has not voted. Leaves `skipped` epochs free for other candidates.
   CurrentEpoch begin_epoch(uint64_t skipped = 0) { return epochs_.advance(skipped); }
   void vote_for_self() { epochs_.vote_for(self_->id); }
   // Called when this node wins `epoch`. It must not vote for another node in that epoch afterwards.
@@ -51,8 +51,8 @@ class Acceptor : Context {
   // --- what other nodes tell ---
   void observe_epoch(CurrentEpoch epoch) { epochs_.observe(epoch); }
   void learn_in_sync_sets(const bus::Ledger& ledger);
-  // Takes over the undecided votes and slot claims that another node reports, as if this node had promised them. A new
-  // voter must keep the promises of the voters before it.
+  // Stores the open votes and undecided slot claims that another node reports, as if this node had promised them.
+  // Otherwise a new voter could agree to something that the earlier voters have promised to refuse.
   void inherit_promises(const bus::Ledger& ledger);
   void remember_vote(const bus::OpenVote& vote);
 
@@ -63,7 +63,7 @@ class Acceptor : Context {
   void drop_claim(const bus::Claim& claim);
   // Drops the stored votes whose election can no longer replace a primary, and the in-sync sets of forgotten nodes.
   void drop_outdated();
-  // Called when the voter list changes. The last vote was given under the old list, so it must not be sent again.
+  // Called when the voter list changes. A vote given under the old list must not be sent again under the new one.
   void forget_candidate() { epochs_.forget_candidate(); }
   // Drops the promises for CLUSTER RESET. Only a hard reset, which takes a new node ID, also forgets the epochs.
   void reset(bool is_hard);
@@ -98,7 +98,7 @@ class Acceptor : Context {
   // True if the claim's slot move has not happened yet, as far as this node knows. That is, its source is still a
   // primary, owns all the slots, and has a lower epoch than the claim.
   bool is_open(const bus::Claim& claim) const;
-  // True if the claim's target was replaced, or the source has lost some of the slots, since the claim was offered.
+  // True if, since the claim was made, its target was replaced or its source has lost some but not all of the slots.
   bool has_newer_owner(const bus::Claim& claim) const {
     return find_newer_owner(Proposal::of_claim(claim)).has_value();
   }

@@ -1,6 +1,6 @@
 // Lists which obstacles make a voter refuse each kind of proposal. docs/internals/acceptor.md says why these suffice.
 //
-// tests/model has the same table, and shows that each row is needed: without it, the model finds a counterexample.
+// tests/model has the same table. Each row is needed: if any row is left out, the model finds a counterexample.
 #pragma once
 
 #include "node/cluster/acceptor/proposal.h"
@@ -12,7 +12,8 @@ struct Conflict {
   Obstacle obstacle;
 };
 
-// A voter reports the first obstacle that applies, so the permanent obstacles to a claim come first.
+// A voter reports only the first obstacle that applies. For a claim, the permanent obstacles come first, so that a
+// temporary obstacle cannot hide them.
 // clang-format off
 inline constexpr Conflict kConflicts[] = {
     {Decision::kVote,       Obstacle::kSpentEpoch},

@@ -21,7 +21,7 @@ class EpochClock {
   }
 
   void observe(CurrentEpoch epoch) { current_ = std::max(current_, epoch); }
-  // Begins and returns an epoch in which this node has not voted. It leaves `skipped` epochs free for other candidates.
+  // Begins and returns an epoch in which this node has not voted. Leaves `skipped` epochs free for other candidates.
   CurrentEpoch advance(uint64_t skipped = 0) {
     return current_ = CurrentEpoch(std::max(current_, last_vote_).value + 1 + skipped);
   }

@@ -1,8 +1,9 @@
 // The newest known in-sync set of each primary.
 //
 // With its vote request, a candidate sends a *provisional* set, numbered 0. That set names only the primary that the
-// candidate wants to replace (its *predecessor*). A winner acknowledges no write until it has a real set. So until then
-// the predecessor and its in-sync replicas have every acknowledged write, and can still be elected.
+// candidate wants to replace (the *predecessor*). If the candidate wins, it acknowledges no write until it has a real
+// set. Until then, the predecessor and the predecessor's in-sync replicas have every acknowledged write, so they can
+// still be elected.
 #pragma once
 
 #include <cstdint>
@@ -18,8 +19,8 @@ using InSyncSet = bus::Roster;
 
 class InSyncSets {
  public:
-  // If a candidate's primary has lost its data, the candidate lists that primary with this boot ID. The primary then
-  // cannot be elected: real boot IDs are odd, so no node matches the entry.
+  // A provisional set lists the predecessor with this boot ID if the predecessor has lost its data. Real boot IDs are
+  // odd, so the entry matches no node, and the predecessor cannot be elected.
   static constexpr uint64_t kNoBoot = 2;
 
   explicit InSyncSets(std::vector<InSyncSet> sets = {}) : sets_(std::move(sets)) {}
@@ -29,8 +30,8 @@ class InSyncSets {
   const InSyncSet* of(const NodeId& primary) const;
   // Returns the primary's in-sync set if it limits who may be elected, or null if any replica may be elected.
   const InSyncSet* binding(const NodeId& primary) const;
-  // Returns the nodes that the primary's in-sync set allows to be elected in its place. For a winner that has no real
-  // set yet, these are the previous primary and its in-sync replicas.
+  // Returns the nodes that the in-sync set of `primary` allows to replace `primary`. If that set is still provisional,
+  // these are the predecessor and the predecessor's in-sync replicas.
   std::vector<InSyncSet::Entry> members_of(const NodeId& primary) const;
 
   // Returns false, and stores nothing, unless the in-sync set is newer than the known one.

@@ -68,13 +68,13 @@ std::optional<std::string> Acceptor::find_newer_owner(const Proposal& proposal) 
   return newer;
 }
 
-// Looks for an open vote that conflicts with the proposal, and returns its candidate. If this node is a candidate, it
-// counts as having voted for itself. A vote does not conflict with a proposed in-sync set that names its candidate.
+// Returns the candidate of an open vote that conflicts with the proposal. If this node is a candidate, it counts as
+// having voted for itself. A proposed in-sync set does not conflict with a vote for one of the set's members.
 std::optional<NodeId> Acceptor::find_open_vote(const Proposal& proposal, bool of_reelection) const {
   const auto threatens_set = [&](const bus::OpenVote& vote) {
     return is_against(vote, *proposal.proposer) && !is_named_in(*proposal.set, vote.candidate);
   };
-  // A vote to replace an earlier primary of the same shard counts too, since its winner may still replace `primary`.
+  // A vote to replace an earlier primary of the same shard counts too: its candidate could still replace `primary`.
   const auto threatens = [this](const bus::OpenVote& vote, const NodeId& primary) {
     const Node* node = nodes_->find(primary);
     return (vote.primary == primary || (node != nullptr && is_against(vote, *node))) && still_matters(vote);
@@ -115,19 +115,19 @@ bool Acceptor::may_be_elected(const Node& candidate, const bus::Standing& standi
          std::ranges::count(sets_.members_of(primary), InSyncSet::Entry{candidate.id, standing.boot}) != 0;
 }
 
-// True if the vote can still have an effect: if its candidate has won, it would take slots from their present owner.
+// True if the vote can still have an effect, because a win of its candidate would take slots from their present owner.
 bool Acceptor::still_matters(const bus::OpenVote& vote) const {
   const Node* primary = nodes_->find(vote.primary);
   if (!nodes_->contains(vote.candidate) || primary == nullptr) return false;
   if (primary->is_primary()) return primary->config_epoch.value <= vote.epoch.value;
-  // The primary that the vote was meant to replace has become a replica. The candidate may still replace the shard's
-  // new primary, unless that primary is known to have the vote's epoch or a later one.
+  // The vote was to replace `primary`, which has since become a replica. The candidate could still replace the shard's
+  // new primary, unless the new primary is known to have the vote's epoch or a later one.
   return sets_.binding(vote.candidate) != nullptr &&
          (primary->primary == nullptr || primary->primary->config_epoch.value < vote.epoch.value);
 }
 
-// True if the election in which `vote` was given may replace `primary`. A re-election, in which a primary stands for
-// its own slots, may replace any other primary of its shard, such as a candidate that won and then fell silent.
+// True if the election in which `vote` was given could replace `primary`. In a re-election, a primary stands for its
+// own slots. Its win replaces any other primary of the shard, such as a replica that was elected and then fell silent.
 bool Acceptor::may_depose(const bus::OpenVote& vote, const NodeId& primary) const {
   const Node* node = vote.candidate == vote.primary ? nodes_->find(primary) : nullptr;
   return (vote.primary == primary || (node != nullptr && is_against(vote, *node))) && still_matters(vote);
@@ -143,8 +143,9 @@ bool Acceptor::is_against(const bus::OpenVote& vote, const Node& primary) const 
   if (named == &primary || named->primary == &primary) return true;
   if (named->owns_slots()) return false;
   if (!named->shard_id.is_null()) return named->shard_id == primary.shard_id;
-  // The vote was to replace `named`, whose shard is unknown (say, it is dead and this node has restarted). To be safe,
-  // assume that `primary` is in that shard. The exception: the candidate has won, and `primary` still owns slots.
+  // The vote was to replace `named`, whose shard is unknown (say, `named` is dead and this node has restarted). To be
+  // safe, assume that `primary` is in that shard. But if the candidate has won and `primary` still owns slots, the win
+  // did not replace `primary`.
   const Node* winner = nodes_->find(vote.candidate);
   return !(primary.owns_slots() && winner != nullptr && winner->owns_slots() &&
            winner->config_epoch.value >= vote.epoch.value);
@@ -156,8 +157,9 @@ bool Acceptor::is_open(const bus::Claim& claim) const {
   return from->is_primary() && from->config_epoch < claim.epoch && slots_->owns_all(*from, SlotSet::of(claim.moved));
 }
 
-// A claim moves all its slots at once. So if some of them have left the source, the claim may have won. This node can
-// then still see the rest at the source, if the target's shard has passed them on and this node missed both moves.
+// A claim moves all its slots at once, so if some have left the source, the claim may have won. Say it moved slots 1
+// and 2, and the target then gave slot 2 to a third shard. If this node missed both moves of slot 2, it sees slot 1 at
+// the target and slot 2 still at the source.
 bool Acceptor::is_partly_lost(const bus::Claim& claim) const {
   const Node* from = nodes_->find(claim.from);
   if (from == nullptr || !nodes_->contains(claim.to) || from->config_epoch >= claim.epoch) return false;
@@ -175,8 +177,8 @@ bool Acceptor::is_replaced(const Node& to, const bus::Claim& claim) const {
     replaced |= owner != nullptr && owner->config_epoch > claim.kept_epoch && !slots_->is_unclaimed(s);
   });
   if (replaced || !claim.kept.empty() || to.shard_id.is_null()) return replaced;
-  // This node normally recognizes the target's successor because it owns the target's slots. This target had no slots,
-  // so look for a newer primary in its shard.
+  // The check above finds a successor by the slots that the target owned before the claim. This target owned none, so
+  // look for a newer primary in the target's shard.
   return std::ranges::any_of(*nodes_, [&](const Node* n) {
     return n != &to && n->is_primary() && n->shard_id == to.shard_id && n->config_epoch > claim.kept_epoch;
   });

@@ -12,7 +12,7 @@ namespace guccho::cluster {
 // The kinds of proposal that a majority of the voters decides.
 enum class Decision : uint8_t {
   kVote,        // a replica takes its primary's slots
-  kReelection,  // a primary stands for its own slots, to override a failed candidate that may have won
+  kReelection,  // a primary stands for its own slots, to override a candidate that fell silent but may have won
   kClaim,       // slots pass to another primary
   kEpoch,       // a primary takes a new config epoch
   kInSyncSet,   // a primary names its in-sync replicas

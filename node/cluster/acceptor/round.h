@@ -40,8 +40,8 @@ class Round {
   bool has_accepted(const NodeId& voter) const;
   bool has_refused(const NodeId& voter) const;
 
-  // Counts `voters`. A primary does not count as a slot owner if an election with unknown outcome may have replaced it,
-  // since the winner would then be the voter.
+  // Counts `voters`. If an election with unknown outcome may have replaced a primary, that primary does not count as a
+  // slot owner: its slots, and with them its vote, may now belong to another node.
   Tally count(std::span<const NodeId> voters, bool with_self) const;
   bool is_won(bool with_self) const { return count(accepted(), with_self).is_majority(); }
   bool is_lost(bool with_self) const { return count(refused(), with_self).prevents_majority(); }

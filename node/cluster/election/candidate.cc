@@ -44,8 +44,9 @@ void Election::on_new_voter_list() {
   if (std::holds_alternative<Collecting>(state_)) cancel();
 }
 
-// Withdraws from the election so that a move of the primary's slots can be decided. The voters may be split between
-// this candidate and the move, and only the candidate can release the votes that it got.
+// Withdraws from the election so that a move of the primary's slots can be decided. A voter that has voted for this
+// replica refuses the move, and a voter that has agreed to the move refuses this replica. So both can lack a majority
+// until this replica releases its votes.
 void Election::give_way_to_claim() {
   if (!awaits_votes() || now() - turn()->start() < kCandidateInsists) return;
   step_->notice("This replica leaves the election, so that a move of its primary's slots can be decided.");
@@ -80,8 +81,8 @@ void Election::send_request(const Collecting& attempt, const Node& to) {
 }
 
 void Election::ask_for_votes(Turn turn) {
-  // Failed shards hold their elections in turn. Leave one epoch free for each shard ahead of this one, since its
-  // candidate may have taken that epoch already.
+  // Failed shards hold their elections in turn, and a voter has only one vote per epoch. So skip one epoch for each
+  // shard ahead of this one: those shards may already be using the next epochs.
   state_ = Collecting{turn,
                       acceptor_->begin_epoch(turn.shards_ahead),
                       self_->primary->config_epoch,
@@ -108,8 +109,8 @@ void Election::ask_for_votes(Turn turn) {
   }
 }
 
-// Repeats the request to voters that have not answered: it may have been lost, or have arrived before the FAIL message.
-// Redis voters are not asked again, since they log each refusal.
+// Repeats the request to voters that have not answered. The request may have been lost, or refused silently because the
+// voter had not yet flagged the primary FAIL. Redis voters are not asked again, since they log each refusal.
 void Election::ask_again(Collecting& attempt) {
   const Micros period = failures_->repeat_period(kAskForVotesAgain);
   if (now() >= attempt.asked_at + period) {
@@ -122,8 +123,8 @@ void Election::ask_again(Collecting& attempt) {
   step_->wake_at(attempt.asked_at + period);
 }
 
-// True if the running attempt is out of date: since this replica asked for votes, its primary's config epoch has
-// changed, or its own membership in the in-sync set has.
+// True if the running attempt is out of date. That is so if the primary's config epoch, or this replica's membership in
+// the in-sync set, has changed since the attempt began.
 bool Election::is_overtaken() const {
   const auto* attempt = std::get_if<Collecting>(&state_);
   if (attempt == nullptr || self_->primary == nullptr) return false;
@@ -136,7 +137,7 @@ void Election::count_votes(const Collecting& attempt) {
   if (is_overtaken()) return;
   if (attempt.votes.depends_on_doubtful_voters()) report(Obstacle::kVoterInDoubt);
   if (!attempt.votes.is_won(false)) return;
-  // Take over only if the election is forced, or the primary is still failed and has not returned with more data.
+  // Take over only if the election is forced, or the primary is still flagged FAIL and has not returned with more data.
   const bool is_needed = self_->primary != nullptr && self_->primary->failed() && !copy_->primary_is_back_with_more();
   if (!is_needed && !manual_failover_->forces_election()) return;
   slots_->take_won_epoch(ConfigEpoch(attempt.epoch.value));

@@ -31,7 +31,7 @@ class Election : Context {
   // Call may_stand(), has_fresh_copy() and own_rank() only if this replica's primary is known.
   bool may_stand() const;
   bool has_fresh_copy() const { return !obstacle_of_copy(); }
-  // Returns how many electable replicas of the same primary may ask for votes before this one.
+  // Returns how many electable replicas of the same primary have their turn to ask for votes before this one.
   uint32_t own_rank() const;
   // Returns the name of the obstacle that was logged last, such as "NoData".
   std::string_view last_obstacle() const;
@@ -89,7 +89,7 @@ class Election : Context {
   struct Collecting {
     Turn turn;
     CurrentEpoch epoch;
-    // The next two fields keep their values from the start of the attempt. If either value changes, the attempt ends.
+    // The next two fields are copies from the start of the attempt. The attempt ends if either becomes out of date.
     ConfigEpoch primary_epoch;
     bus::Standing standing;
     InSyncSet::Entry predecessor;
@@ -98,7 +98,7 @@ class Election : Context {
   };
   struct Peer {
     std::optional<Instant> stood_at;
-    // When this voter last voted for a replica of the peer, and for which replica.
+    // The time at which this node last voted for a replica of the peer, and the replica that got the vote.
     std::optional<Instant> voted_at;
     NodeId voted_for;
   };

@@ -84,8 +84,7 @@ std::optional<Election::Obstacle> Election::obstacle() const {
 }
 
 // Returns an obstacle if this replica's data is missing, too old, or of unknown age. The age is unknown after a restart
-// from files. With data of unknown age, a replica stands only if cluster-replica-validity-factor is 0, or if its
-// primary returns and asks it to take over.
+// from files. With cluster-replica-validity-factor 0, the age is not checked.
 std::optional<Election::Obstacle> Election::obstacle_of_copy() const {
   if (copy_->holds_nothing_of(*self_->primary)) return Obstacle::kNoData;
   if (config_.replica_validity_factor == 0) return std::nullopt;
@@ -98,17 +97,18 @@ bool Election::is_former_primary() const {
   return !copy_->replication().link_up && copy_->held().source == self_->id && availability_->served_until();
 }
 
-// Returns when this node last had the shard's newest data, or nullopt if this process has never had it.
+// Returns the last time at which this node had the shard's newest data, or nullopt if it has not since it started.
 std::optional<Instant> Election::last_in_sync() const {
   const ReplicationStatus& status = copy_->replication();
   if (status.link_up) return status.last_interaction;
   if (is_former_primary()) return availability_->served_until();
-  // If this replica has never had a link to its present primary, use the time at which its last link ended.
+  // If this replica has never had a link to its present primary, use the end of its last link to an earlier primary.
   return status.down_since ? status.down_since : copy_->linked_until();
 }
 
-// Returns how long the primary must have been out of service for this replica's data to be within the age limit. The
-// data ages only while the primary serves. The vote request carries the result, and each voter checks it by its clock.
+// Returns how long the primary must have been out of service for this replica's data to be within the age limit. Time
+// in which the primary serves nothing does not add to the age. The vote request carries the result, and each voter
+// compares it with how long ago that voter last heard the primary serve.
 std::chrono::seconds Election::needed_silence() const {
   const std::optional<Instant> since = last_in_sync();
   if (config_.replica_validity_factor == 0 || !since) return {};

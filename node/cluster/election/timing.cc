@@ -22,20 +22,20 @@ constexpr uint32_t kMaxDeadlineDoublings = 3;
 // for each sibling (a replica of the same primary) that has more data.
 constexpr Millis kRedisDelay{500};
 constexpr Millis kRedisSiblingTurn{1000};
-// Between Guccho nodes, the FAIL message arrives before the vote request. So the best replica waits only long enough to
-// learn its siblings' offsets.
+// A Guccho voter normally gets the FAIL message before the vote request, and is asked again otherwise. So the best
+// replica waits only long enough to learn its siblings' offsets.
 constexpr Millis kMinFirstDelay{5};
 constexpr Millis kMaxFirstDelay{50};
 constexpr Millis kFirstJitter{5};
-// A replica waits one turn for each sibling with better data. A turn must be long enough for that sibling to save its
-// new epoch, which can take 100 ms on a busy disk.
+// A replica waits one turn for each sibling with better data. That sibling saves its new epoch before it asks for
+// votes. A turn must outlast this write, which can take 100 ms on a busy disk.
 constexpr Millis kMinSiblingTurn{200};
 constexpr Millis kMaxSiblingTurn{1000};
 constexpr int kRoundTripsPerTurn = 20;
 constexpr Millis kShardTurn{100};
 constexpr uint32_t kOverlappingElections = 8;
-// The base delay before a retry, if a voter list is in use and some voter runs an older release. It is short because
-// two candidates that are both voters can block each other: each votes for itself. With a list, an early retry is safe.
+// The base delay before a retry, if a voter list is in use and some voter runs an older release. The delay is short,
+// because two candidates on the list can split the votes: each votes for itself, and only a retry ends the tie.
 constexpr Millis kListRetry{500};
 constexpr Millis kRetryJitter{20};
 constexpr uint32_t kMaxJitterDoublings = 7;
@@ -48,13 +48,14 @@ bool awaits_election(const Node& primary) {
 
 }  // namespace
 
-// Returns the time that slow disks add to an election. It needs four writes in sequence: one by the candidate, two by
-// each voter, and one by the winner.
+// Returns the time that slow disks add to an election. An election needs four writes in sequence: the candidate saves
+// its epoch, each voter writes twice, and the candidate saves its win.
 Millis Election::disk_time() const {
   return 4 * files_->disk_delay();
 }
 
-// The deadline doubles with each timeout, so that an election can succeed even if only the voters' disks are slow.
+// disk_time() measures only this node's disk. The deadline doubles with each timeout, so that an election also succeeds
+// if the voters' disks are slower.
 Millis Election::deadline() const {
   return std::max({config_.node_timeout * 2, kMinDeadline, 2 * disk_time()}) *
          (1 << std::min(timeouts_, kMaxDeadlineDoublings));
@@ -71,8 +72,9 @@ Millis Election::time_for_shards(uint32_t shards) const {
   return (kShardTurn + disk_time()) * shards;
 }
 
-// Returns how many failed shards hold their elections before this one. They go in the order of their primaries' IDs. On
-// the flat bus, a shard that has just asked for votes is not counted, since its request will reach the voters first.
+// Returns how many failed shards hold their elections before this one. Shards go in the order of their primaries' IDs.
+// On the flat bus, this replica need not wait for a shard that has just asked for votes: that shard's request will
+// reach the voters first anyway.
 uint32_t Election::count_shards_ahead() const {
   const auto has_just_asked = [&](const Node* r) { return peers_[*r].stood_at > now() - kShardTurn; };
   uint32_t ahead = 0;
@@ -114,8 +116,8 @@ Millis Election::draw_delay(uint32_t rank) {
 }
 
 // Returns the extra delay after a failed attempt, normally just jitter. If a better sibling also stands, this replica
-// pauses long enough to let it win. Otherwise the two could split the votes again and again, because a voter that has
-// voted for one of them refuses the other for two node timeouts.
+// pauses long enough for the sibling to win. A voter that has voted for one of the two refuses the other for two node
+// timeouts. So without the pause, they could split the votes again and again.
 Millis Election::draw_retry_delay() {
   if (failed_attempts_ == 0) return Millis(0);
   const Millis pause = 2 * deadline();
@@ -126,8 +128,9 @@ Millis Election::draw_retry_delay() {
   return step_->jitter(kRetryJitter * (1 << std::min(failed_attempts_ - 1, kMaxJitterDoublings)) + disk_time());
 }
 
-// True if the attempt should be retried early, because another election or a slot move has given some slot owner the
-// attempt's epoch or a later one. Always false if a voter runs Redis, which would refuse an early retry.
+// True if the attempt should be retried early, because some slot owner already has the attempt's epoch or a later one.
+// The voters have then probably spent that epoch on another election or a slot move. Always false if a voter runs
+// Redis, which would refuse an early retry.
 bool Election::is_outrun(const Collecting& attempt) const {
   const auto has_taken_it = [&](const Node* n) {
     return is_slot_owner(*n) && n->config_epoch.value >= attempt.epoch.value;

@@ -10,8 +10,8 @@
 
 namespace guccho::cluster {
 
-// True if this node may vote on the request. If it votes by a list, the candidate must hold the same list, since
-// majorities of different voters need not overlap. That excludes a Redis candidate, which counts only slot owners.
+// True if this node is allowed to vote on the request. If this node votes by a list, the candidate must hold the same
+// list, since majorities of different lists need not overlap. A Redis candidate holds no list, so it gets no vote.
 bool Election::shares_voters_with(const bus::Header& request) const {
   if (voters_->is_unsure()) return false;
   if (!voters_->votes_by_list()) return is_slot_owner(*self_);
@@ -31,8 +31,9 @@ Status Election::check_request(const Node& candidate, const bus::Header& request
       failures_->has_served_within(primary, candidate, std::chrono::seconds(request.own->needed_silence_s))) {
     return fail("its master has served without it for longer than cluster-replica-validity-factor allows");
   }
-  // After voting for a replica, refuse all candidates of its shard for two node timeouts, to await the result. The
-  // replica that got the vote is exempt if it runs Guccho, which begins a new attempt only after giving up the last.
+  // After a vote, refuse the other candidates of the same shard for two node timeouts, to await the result. The
+  // candidate that got the vote is refused too, unless it runs Guccho: a Guccho candidate asks in a new epoch only
+  // after giving up its last attempt.
   const Peer& shard = peers_[primary];
   const Micros left = shard.voted_at ? *shard.voted_at + 2 * config_.node_timeout - now() : Micros(0);
   if (left > Micros(0) && (shard.voted_for != candidate.id || !candidate.is_guccho())) {

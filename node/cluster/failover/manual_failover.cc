@@ -31,7 +31,8 @@ void ManualFailover::end() {
 }
 
 // Pauses this primary's writes for its replica's failover. The workers stay paused for up to twice the failover
-// timeout. If the replica wins at the last moment, the news then has time to arrive before they accept writes again.
+// timeout. If the replica wins just before the timeout, this primary then has time to hear of it before the workers
+// accept writes again.
 void ManualFailover::on_pause_request(const Node& sender) {
   if (!self_->is_primary() || sender.primary != self_ || recovery_->is_awaiting_takeover() ||
       recovery_->is_asking_replicas())

@@ -24,8 +24,8 @@ class ManualFailover : Context {
   bool is_paused() const { return std::holds_alternative<Paused>(state_); }
   bool has_final_offset() const { return is_paused() && std::get<Paused>(state_).has_final_offset; }
   bool is_standing() const { return std::holds_alternative<Standing>(state_); }
-  // True while this replica may win a forced election. Checks the deadline itself instead of waiting for tick(): the
-  // primary resumes its writes after the timeout, so a later vote must not count.
+  // True while this replica is allowed to win a forced election. Checks the deadline itself instead of waiting for
+  // tick(). The primary resumes its writes after the timeout, and a win after that would lose those writes.
   bool forces_election() const { return is_standing() && now() < until_; }
   // True if this replica is allowed to win although it is not in the in-sync set. That can lose acknowledged writes.
   bool accepts_loss() const { return accepts_loss_; }
@@ -46,8 +46,9 @@ class ManualFailover : Context {
   Answer handle(const request::TakeoverOnProof& r);
   // Called when a Valkey primary shuts down and has chosen this replica to take over.
   void on_primary_shutdown();
-  // Called for each heartbeat in which our primary, having lost its data, asks this replica to take over. Each call
-  // extends the failover's deadline. For a heartbeat without that request, limit_to_timeout() undoes the extension.
+  // Called for each heartbeat in which a primary that has lost its data asks this replica to take over. Each call
+  // extends the failover's deadline. After a heartbeat without that request, limit_to_timeout() cuts the time left to
+  // at most the manual failover timeout.
   void on_takeover_request(bool accepts_loss);
   void limit_to_timeout() { until_ = std::min<Instant>(until_, now() + config_.manual_failover_timeout); }
 

@@ -62,8 +62,8 @@ void ManualFailover::on_primary_shutdown() {
 
 void ManualFailover::on_takeover_request(bool accepts_loss) {
   if (is_running() && accepts_loss_ == accepts_loss) {
-    // The primary has repeated its request. Extend the deadline, so that the election has time even on slow disks. That
-    // is safe, because a primary that has lost its data serves nothing meanwhile.
+    // The primary has repeated its request. Extend the deadline, so that the election has time even on slow disks. A
+    // later win loses no writes, because a primary that has lost its data accepts none while it waits.
     if (is_standing()) until_ = now() + std::max(config_.manual_failover_timeout, election_->deadline());
     return;
   }

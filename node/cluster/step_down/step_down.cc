@@ -17,8 +17,8 @@ constexpr int kSteadyTime = 4;
 
 }  // namespace
 
-// Schedules this replica's takeover. The replica waits two node timeouts for each replica that ranks before it. If the
-// primary cannot write its data files, the replica waits one more, so that a brief disk failure causes no failover.
+// Schedules this replica's takeover, two node timeouts later for each sibling that ranks before it. If the primary
+// cannot write its data files, adds another node timeout, so that a brief disk failure causes no failover.
 void StepDown::plan(Cause cause) {
   if (plan_ || self_->primary == nullptr) return;
   const uint32_t timeouts = (cause == Cause::kFilesFail ? 1 : 0) + 2 * election_->own_rank();
