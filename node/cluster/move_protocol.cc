@@ -60,8 +60,8 @@ MoveStep MoveProtocol::next(Instant now, const StepResult& result) {
     case StepKind::kSync:
       return after_sync(now, done);
     case StepKind::kPrepare:
-      // Give up this attempt unless the target has offered to take the slots in time. A late offer is unsafe: the
-      // target may have lost the copied keys since it made the offer.
+      // Give up this attempt if the target has made no offer, or if the source sees the offer well after the deadline.
+      // The source may have been paused, and meanwhile the target may have lost the keys that it confirmed.
       if (!done || now > step_.until + kPoll) return give_up_switch(now);
       return {StepKind::kHandOver, Hold::kAll, now + kVotersWait};
     case StepKind::kHandOver:
@@ -90,8 +90,8 @@ MoveStep MoveProtocol::after_send(Instant now, const StepResult& result) {
   return step_.hold == Hold::kWrites ? MoveStep{StepKind::kRest, Hold::kNone, now + kRest} : send_step(now);
 }
 
-// Sets how long writes must wait during the next kSend step. They wait if the backlog uses too much memory. They also
-// wait if the backlog does not shrink, but only when nothing else keeps the move from finishing.
+// Sets how long writes must wait during the next kSend step. Writes wait if the backlog uses too much memory. They also
+// wait if the backlog is the last obstacle to the switch, and repeated sends have not shrunk it.
 void MoveProtocol::pace(const StepResult& result) {
   throttle_ = Micros(0);
   if (result.blocked) return;

@@ -31,8 +31,9 @@ SlotSet Leftovers::unproven_among(const SlotSet& slots) const {
   return unproven -= proven_;
 }
 
-// Records a proof, which allows this node to delete the keys of these slots because their move has ended. The proof
-// must not reach the disk before nodes.conf has the slots' new owner.
+// Records that the move of these slots has ended. This record (the proof) allows this node to delete their keys. It
+// must not reach the disk before nodes.conf has the new owner, or a restart would find a proof for this node's own
+// slots.
 void Leftovers::note_ended_move(const SlotSet& slots) {
   if (slots.empty()) return;
   proven_ |= slots;
@@ -83,15 +84,16 @@ void Leftovers::on_event(const DatasetLoaded& e) {
   keep_as_spare(unproven);
 }
 
-// Withdraws the permission to delete keys (the proof) for each slot that this node now owns. A replica withdraws it for
-// all slots: the proofs were about this node's own keys, and it now holds its primary's.
+// Withdraws the permission to delete keys (the proof) for each slot that this node now owns. If this node has become a
+// replica, withdraws all proofs: they were about the keys that it held as a primary, not about those that it now
+// replicates.
 void Leftovers::withdraw_stale_proofs() {
   if (self_->is_replica()) return withdraw_proof(SlotSet(proven_));
   if (const auto owned = slots_->of(*self_)) withdraw_proof(*owned);
 }
 
-// Drops the spare keys, which were kept in case this node owns their slots again. It first waits until all primaries
-// have answered for long enough. If this node is still a primary then, no other node has replaced it.
+// Drops the spare keys, which this node kept in case it gets their slots back. First waits until all primaries have
+// answered for long enough. By then, a replaced primary would have heard of its successor and become a replica.
 void Leftovers::tick() {
   if (spare_.empty()) return;
   if (self_->is_replica()) return spare_.clear();
@@ -100,8 +102,8 @@ void Leftovers::tick() {
     drop_keys(foreign_among(std::exchange(spare_, {})));
 }
 
-// Drops the keys in `to_drop_`, but only once this primary knows that it has its shard's newest data. Until then it may
-// have to become a replica. Any deletion would make its data differ from its new primary's, and force a full sync.
+// Drops the keys of the slots in `to_drop_`, but only once this node knows that it has the shard's newest data. Until
+// then, this node may still have to become a replica. If it had deleted keys, it would then need a full sync.
 void Leftovers::review() {
   if (step_->changes.has_topology() || (self_->is_replica() && files_->will_save_state_file())) withdraw_stale_proofs();
   if (self_->is_replica()) to_drop_.reset();

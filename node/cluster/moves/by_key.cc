@@ -39,8 +39,8 @@ OrRefusal<const Node*> SlotMoves::setslot_peer(Slot slot, const NodeId& id, std:
   return node;
 }
 
-// Tells the replicas which slots are migrating or importing. That happens before the client gets its reply, because a
-// replica must continue those moves if this node fails.
+// Tells the replicas which slots are migrating or importing. The message goes out before the client's reply, because a
+// replica must continue those moves if this node goes down right after the reply.
 Answer SlotMoves::publish_open_slots() {
   files_->save_later();
   tell_replicas();

@@ -1,8 +1,9 @@
 // Asks the voters to decide a slot claim (the proposal of a new owner), and answers such requests. A majority decides.
 //
-// A move must not race with a failover of its source or its target. So a voter that has stored a claim elects no
-// replica of those two nodes. A voter that has voted for such a replica accepts no claim until it hears the election's
-// outcome. Either the move comes first and the winner knows of it, or the election comes first and the claim fails.
+// A move must not race with a failover of its source or its target. So a voter that has stored a claim votes for no
+// replica of those two nodes. A voter that has voted for such a replica does not accept the claim before it hears the
+// election's outcome. Either the move comes first and the replica learns of it, or the election comes first and the
+// claim fails.
 #include <fmt/core.h>
 
 #include "node/cluster/election/election.h"
@@ -42,9 +43,9 @@ void SlotMoves::drop_claim(const bus::Claim& claim) {
   if (claim.from == self_->id) answer_hand_over(claim);
 }
 
-// Applies a claim that a majority has accepted, and sends it to all peers that support claims. The new slots may make
-// the target a voter, and a new voter must honour earlier promises. So the message also carries the votes and claims
-// that the accepting voters have stored.
+// Applies a claim that a majority has accepted, and sends it to all peers that support claims. The message also carries
+// the votes and claims that the accepting voters have stored. The target needs those if its new slots make it a voter,
+// because it must then honour what the earlier voters have promised.
 void SlotMoves::announce(const Round& round) {
   const bus::Claim& claim = round.subject();
   SlotSet slots = SlotSet::of(claim.moved);
@@ -63,11 +64,11 @@ void SlotMoves::announce(const Round& round) {
 }
 
 // Asks the voters to accept the claim. The request also goes to the replicas of the source and of the target. If one of
-// them is running for election, the request makes it give up.
+// those replicas is running for election, the request makes it give up.
 void SlotMoves::ask_voters(Round& round) {
   const bus::Claim& claim = round.subject();
-  // In a large cluster, wait one more timeout if the source is reachable, so that it can finish asking by itself. If
-  // all voters asked each other whenever the source is slow, their messages would slow it down further.
+  // In a large cluster, give a reachable source one more timeout to collect the votes itself. Otherwise a slow source
+  // would cause all voters to ask each other, and those messages would delay the move further.
   const Node* source = nodes_->find(claim.from);
   const bool leaves_it_to_source =
       gossip_->is_flat() && source != nullptr && source != self_ && links_->is_reachable(*source);
@@ -89,7 +90,8 @@ void SlotMoves::pursue(const bus::Claim& claim) {
   const bool is_void = objection && objection->is_final();
   if (is_void) acceptor_->refuse_for_good(claim);
   // A claim is void if this node will never accept it. Any node but the source drops a void claim at once. The source
-  // keeps it until half of the voters have refused it, because dropping it makes the source serve the slots again.
+  // serves the slots again as soon as it drops the claim. So it waits until half of the voters have refused, which
+  // rules out a majority for the claim.
   if (is_void && claim.from != self_->id) return drop_claim(claim);
   Round& round = round_of(claim);
   if (round.is_lost(is_void)) return drop_claim(claim);

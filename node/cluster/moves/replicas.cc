@@ -88,8 +88,8 @@ void SlotMoves::on_event(const PrimaryOrder& e) {
       break;
     case kAssigned:
     case kStable:
-      // If the slot was assigned to our primary, keep it marked as importing until the primary announces that it owns
-      // the slot. The primary may fail before that.
+      // If the slot was assigned to our primary, keep the import open until the primary announces the slot as its own.
+      // Should the primary go down before that, this replica can still continue the import.
       if (e.node != primary->id) of_primary_.open.importing.erase(e.slot.value);
       of_primary_.open.migrating.erase(e.slot.value);
       break;
@@ -108,8 +108,8 @@ void SlotMoves::on_event(const PrimaryOrder& e) {
   }
 }
 
-// If the claim moves slots away from our primary, remembers those slots. The target may already own some of them,
-// because its heartbeat can arrive before the claim. Marks the keys of any such slot as no longer needed.
+// If the claim moves slots away from our primary, remembers those slots. Our table may already list the target as the
+// owner of some, because the target's heartbeat can overtake the claim. Marks the keys of those as no longer needed.
 void SlotMoves::note_claim_of_primary(const bus::Claim& claim) {
   if (self_->primary == nullptr || self_->primary->id != claim.from) return;
   claim_of_primary_ = {SlotSet::of(claim.moved), claim.to};
@@ -131,8 +131,8 @@ void SlotMoves::on_promotion() {
     // that owner may already have deleted its own copy.
     told.useless |= SlotSet::where([&](Slot s) { return slots.contains(s) && !slots_->is_unclaimed(s); });
   }
-  // Find the slots of other nodes, whose keys may have to go. Include slots that look empty, since keys may have
-  // arrived after the runtime last reported which slots have keys.
+  // Find the slots that other nodes own: this node may have to drop its keys in them. Include slots that look empty,
+  // since keys may have arrived after the runtime last reported which slots have keys.
   const SlotSet foreign = SlotSet::where([&](Slot s) {
     return slots_->owner(s) != self_ && slots_->owner(s) != nullptr && !told.open.importing.contains(s.value);
   });

@@ -41,9 +41,8 @@ NodeId SlotMoves::target_of_move() const {
   return own_claim() != nullptr ? own_claim()->to : leaving_.peer;
 }
 
-// It is not enough that the shard owns no slots: an administrator may have reassigned them before their keys moved. A
-// running primary sets such keys aside in a file, so a replica need not check its own keys while it reaches its
-// primary. If the primary is unreachable, the replica itself must know that all its keys have moved.
+// A shard without slots may still have keys: an administrator may have reassigned the slots before the keys moved. A
+// running primary sets such keys aside in a file. So a replica checks its own keys only if the primary is unreachable.
 bool SlotMoves::has_moved_shard_to(const Node& target) const {
   const Node& primary = self_->shard_primary();
   if (primary.owns_slots()) return false;
@@ -89,8 +88,8 @@ void SlotMoves::print_open_slots(std::string& nodes_conf) const {
   for (const auto& [slot, peer] : open_.importing) print_moving(nodes_conf, Slot(slot), "-<-", peer);
 }
 
-// Restores the moves after a restart. The state file records an incoming move, but not whether this node has already
-// offered a claim for it. To be safe, assume that it has.
+// Restores the moves after a restart. The state file records an incoming move, but not whether this node has offered a
+// claim for that move. Assume that it has, which makes it keep the copied keys until it learns the outcome.
 void SlotMoves::restore(const PersistedData& stored) {
   const auto reopen = [this](const PersistedNode::Moving& move, PeersBySlot& peers) {
     if (!nodes_->contains(move.peer)) return with_unknown_peers_.push_back(move);
@@ -136,8 +135,8 @@ bool SlotMoves::on_shard_lost_slots(const Node& claimant, const SlotSet& lost, b
   if (&primary == self_) {
     leftovers_->note_ended_move(moved);
   } else if (primary.version.knows_claims()) {
-    // This replica must remember the lost slots itself. Its primary may go down before it has deleted their keys or
-    // told its replicas about them.
+    // This replica must remember the lost slots itself. If the primary goes down before it has dropped their keys, this
+    // replica may take over and must then drop them.
     of_primary_.useless |= moved;
     if (!follows_new_owner) of_primary_.taken |= lost;
   }

@@ -67,8 +67,8 @@ class SlotMoves : Context {
   // Returns an error if a vote on the claim would fail now. This only saves a futile vote: safety does not rely on it.
   Status check_voters(const bus::Claim& claim) const;
   Answer handle(const request::LeaveSlots& r);
-  // Stores the claim and starts asking the voters. Unless this call returns a refusal, the reply to `request` is sent
-  // later, when the voters have decided.
+  // Stores the claim and starts asking the voters. If this call returns no refusal, `request` gets its reply once the
+  // voters have decided.
   OrRefusal<void> begin_hand_over(RequestId request, const bus::Claim& claim);
   void on_arrival_query(const Node& sender, const bus::Claim& query);
 
@@ -109,7 +109,7 @@ class SlotMoves : Context {
   Answer handle(const request::ClaimReceived& r);
   Answer handle(const request::GiveSlots& r);
   Answer handle(const request::KeepSlots& r);
-  // Delays the reply until this node's replicas know its new slots.
+  // Delays the reply until this node's replicas know which slots this node now owns.
   void answer_when_known(RequestId request, std::string text);
   void note_replica_knows_slots(const Node& replica);
 
@@ -127,8 +127,8 @@ class SlotMoves : Context {
   struct Copying {
     Arrival arrival;
   };
-  // The target's state after it has sent its claim to the source. Once the source has stored the claim, the voters can
-  // decide it without asking the target again.
+  // The target's state after it has sent its claim to the source. From here on, the source and the voters can decide
+  // the claim without asking the target again.
   struct Offered {
     Arrival arrival;
     uint64_t query_number = 0;

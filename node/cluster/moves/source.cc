@@ -79,8 +79,8 @@ Answer SlotMoves::handle(const request::LeaveSlots& r) {
   }
   if (const auto settled = check_settled(); !settled) return std::unexpected(settled.error());
   if (is_arriving()) return refuse(kUndecided, kEarlierMove);
-  // A new primary must wait until a majority has stored its first in-sync set. Until then, the previous primary may be
-  // elected again, and it may have different data in these slots.
+  // A new primary must wait until a majority has stored its first in-sync set. Until then, the previous primary could
+  // be elected again, with data in these slots that differs from what this node would send.
   if (in_sync_->rule().closed)
     return refuse(kUndecided, "TRYAGAIN A majority has not stored this primary's roster yet");
   const bool is_confirmed = can_confirm(*self_, **target);
@@ -89,7 +89,7 @@ Answer SlotMoves::handle(const request::LeaveSlots& r) {
   leaving_ = {r.slots, r.to};
   (void)publish_change();
   // Tell the replicas of the move now. Otherwise a replica would see the slots go without knowing why. It would assume
-  // that it has the last copy of their keys, and set the keys aside.
+  // that it has the last copy of the slots' keys, and set those keys aside.
   gossip_->ping_replicas();
   return std::string(is_confirmed ? kConfirmedSwitch : "OK");
 }
@@ -106,8 +106,8 @@ Status SlotMoves::check_hand_over(const bus::Claim& claim) const {
   return check_voters(claim);
 }
 
-// Publishes a view that marks the slots' owner as uncertain, which makes the workers stop serving those slots. That
-// happens before any voter is asked.
+// Before any voter is asked, publishes a view that marks the slots' owner as uncertain. That view makes the workers
+// stop serving the slots.
 OrRefusal<void> SlotMoves::begin_hand_over(RequestId request, const bus::Claim& claim) {
   if (const Status ready = check_hand_over(claim); !ready)
     return refuse(Refusal::Kind::kUndecided, "ERR " + ready.error().text);
@@ -136,7 +136,7 @@ void SlotMoves::answer_hand_over(const bus::Claim& claim) {
 }
 
 // Called when a target asks what became of its claim. Answers Idle ("the move is off") if this node has no move to that
-// target and still owns one of the slots. One slot is proof enough, since a claim moves all its slots together.
+// target and still owns one of the slots. One slot is enough: an accepted claim would have taken them all.
 void SlotMoves::on_arrival_query(const Node& sender, const bus::Claim& query) {
   const bool has_no_move = leaving_.peer != sender.id && acceptor_->claim_about(self_->id) == nullptr;
   const bool is_idle = query.from == self_->id && has_no_move && is_slot_owner(*self_) &&

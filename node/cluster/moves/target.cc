@@ -38,8 +38,8 @@ OrRefusal<const Node*> SlotMoves::prepare_import(const SlotSet& slots, const Nod
     if (slots.contains(Slot(slot)))
       return refuse(kSlotMoving, fmt::format("{}{} arrives from {}, key by key", kOpenSlot, slot, peer.view()));
   }
-  // If this node has keys in these slots that may exist nowhere else, set them aside first. The move would overwrite
-  // them.
+  // The move would overwrite any keys that this node still has in these slots. If those keys may exist nowhere else,
+  // set them aside first.
   if (const SlotSet held = leftovers_->unproven_among(slots); !held.empty()) {
     leftovers_->drop_keys(held);
     return refuse(kUndecided, fmt::format("TRYAGAIN The target first sets aside the keys that it has in slot {}",
@@ -109,8 +109,8 @@ Answer SlotMoves::handle(const request::EndArrival& r) {
   return "OK";
 }
 
-// Takes the arriving slots if a peer lists this node as the owner of some of them. The peer must name a newer epoch
-// than this node has. It can report such an owner and epoch only if the voters have accepted the claim.
+// Takes the arriving slots if a peer lists this node as the owner of some of them, in an epoch greater than this node's
+// own. A peer can report that only after the voters have accepted the claim.
 void SlotMoves::on_own_slots(const bus::UpdateBody& body) {
   if (!has_offered_claim() || !self_->is_primary() || body.config_epoch <= self_->config_epoch) return;
   SlotSet slots = arrival().slots;
@@ -118,8 +118,9 @@ void SlotMoves::on_own_slots(const bus::UpdateBody& body) {
   if (availability_->served_until()) {
     slots_->receive(slots, body.config_epoch);
   } else {
-    // This node may have started from old files, which list slots that it has given away since. Announcing those in the
-    // newer epoch would take them back. So keep only the slots that the peer lists too.
+    // This node may have started from old files, which list slots that it has given away since. If it announced those
+    // slots in the newer epoch, it would take them back from their new owner. So keep only the slots that the peer
+    // lists too.
     SlotSet kept = slots;
     if (const auto owned = slots_->of(*self_)) kept |= *owned;
     kept &= *body.slots;
@@ -134,7 +135,7 @@ void SlotMoves::on_own_slots(const bus::UpdateBody& body) {
 }
 
 // Builds the message that asks what became of the claim that this node last offered. The epoch field holds a random
-// number, which the answer repeats. That tells it apart from a late answer about an earlier claim.
+// number, which the answer repeats. So a delayed answer about an earlier claim does not match, and is ignored.
 bus::Claim SlotMoves::query() const {
   return {.from = arrival().from,
           .to = self_->id,
@@ -164,9 +165,9 @@ void SlotMoves::on_source_idle(const Node& sender, const bus::Claim& answered) {
 const Node* SlotMoves::later_owner(Slot slot) const {
   const Node* owner = slots_->owner(slot);
   if (owner == nullptr || owner->id == arrival().from) return nullptr;
-  // If this node has offered a claim, the owner counts only if it announces the slot in a later epoch than the
-  // source's. After the source gives the slot up, the table may show one of the slot's earlier owners again. That does
-  // not mean that the claim has failed.
+  // After the source has given the slot up, the table may show one of the slot's earlier owners again. That does not
+  // mean that the voters have refused our claim. So once this node has offered a claim, an owner counts only if it
+  // announces the slot in a greater epoch than the source's.
   const bool is_later = owner->config_epoch > arrival().from_epoch && !slots_->is_unclaimed(slot);
   return is_later || !has_offered_claim() ? owner : nullptr;
 }
@@ -183,17 +184,17 @@ void SlotMoves::review_arrival() {
   bool is_elsewhere = later_owner(first) != nullptr;
   const Node* successor = nullptr;
   if (is_elsewhere) {
-    // The first slot has a new owner, but check the others too. One of our replicas may have been elected without our
-    // knowledge. It may then have received all the slots, and passed only some of them on to another shard.
+    // The first slot has a new owner, but check the other slots too. One of our replicas may have been elected without
+    // our knowledge, received all the slots, and then moved only some of them to another shard.
     arrival().slots.for_each([&](Slot slot) {
       const Node* owner = later_owner(slot);
       if (owner == nullptr && has_offered_claim()) is_elsewhere = false;
       if (owner != nullptr && owner != self_ && owner->shard_id == self_->shard_id) successor = owner;
     });
   }
-  // If another node of this shard owns some of the arriving slots, it has replaced this node. Follow that successor,
-  // and do not delete the copied keys: our replicas would delete them too, and one of those replicas may have to
-  // replace the successor. If this node still owns slots, it waits until it learns their new owner.
+  // If another node of this shard owns some of the arriving slots, that node is our successor. Follow it, but first
+  // wait until the table lists no slots for this node. Do not delete the copied keys: our replicas would delete them
+  // too, and one of those replicas may later have to replace the successor.
   if (successor != nullptr && !self_->owns_slots()) {
     roles_->follow(*successor, "it took our place, with the slots that were arriving");
     return end_arrival(arrival().slots);

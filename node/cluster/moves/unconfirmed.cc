@@ -74,7 +74,8 @@ Answer SlotMoves::handle(const request::GiveSlots& r) {
 }
 
 // Called on the source when the target has gone down during a move. The source keeps the slots. The target may have
-// taken them just before it went down, so the source takes a greater epoch, which wins if the target returns.
+// taken them just before it went down, and would announce them on its return. So the source takes a greater epoch,
+// which overrides that announcement.
 Answer SlotMoves::handle(const request::KeepSlots& r) {
   if (self_->is_replica()) return refuse(Refusal::Kind::kWrongRole, "ERR This node is a replica");
   if (const auto slot = slots_->first_not_of(self_, r.slots))

@@ -14,13 +14,13 @@
 namespace guccho::cluster {
 namespace {
 
-// When an owner stops announcing a slot, the table keeps that owner for at least this long. That is enough time to hear
+// If an owner stops announcing a slot, the table keeps that owner for at least this long. That is enough time to hear
 // several heartbeats from the slot's new owner, if there is one.
 constexpr Millis kUnassignedAfter{5000};
 
-// True if this is a late heartbeat, which the sender sent as a replica before it won its election. Applying it would
-// take the winner's slots away again. A heartbeat is late if its epoch is older than the winning epoch. A heartbeat
-// from the winning epoch itself is late if it says that the sender is still a candidate (`stands`).
+// True if the sender is a primary now, but sent this heartbeat as a replica, before it won its election. Applying the
+// heartbeat would take the sender's slots away again. Such a heartbeat has an epoch below the election's, or has the
+// election's epoch and says that the sender is still running for election (`stands`).
 bool is_from_before_its_election(const Node& sender, const bus::Header& h) {
   return h.primary && sender.is_primary() &&
          h.current_epoch.value < sender.config_epoch.value + (h.own && h.own->stands ? 1 : 0);
@@ -29,7 +29,7 @@ bool is_from_before_its_election(const Node& sender, const bus::Header& h) {
 }  // namespace
 
 // True if the sender has won an election and owns slots, but now calls itself a replica of the primary that it
-// replaced. This happens when its volume was restored from a snapshot taken before the election.
+// replaced. This happens when the sender's volume was restored from a snapshot taken before the election.
 bool SlotOwnership::has_forgotten_its_election(const Node& sender, const bus::Header& h) const {
   if (!h.primary || h.config_epoch > sender.config_epoch) return false;
   const Node* named = nodes_->find(*h.primary);
@@ -37,17 +37,17 @@ bool SlotOwnership::has_forgotten_its_election(const Node& sender, const bus::He
 }
 
 bool SlotOwnership::screen_heartbeat(const Node& sender, const bus::Header& h) {
-  // If the heartbeat shows an outdated role or epoch, the sender may have restarted from old files. Send it an UPDATE
-  // with its real epoch and slots. If the heartbeat was merely late, the UPDATE does no harm.
+  // If the heartbeat shows an outdated role or epoch, the sender may have restarted from old files. Tell the sender its
+  // real epoch and slots in an UPDATE. If the heartbeat was merely delayed, the UPDATE does no harm.
   if (sender.owns_slots() && sender_version(h).knows_histories()) {
     const bool is_rolled_back = has_forgotten_its_election(sender, h);
     if (is_rolled_back || (!h.primary && h.config_epoch < sender.config_epoch)) send_update(sender, sender);
     if (is_rolled_back) return false;
   }
   if (is_from_before_its_election(sender, h)) return false;
-  // We may hear from a replaced primary, now a replica, before we hear from its successor. A replica's header carries
-  // the epoch and slots of its primary, so apply it as an UPDATE about the successor. Otherwise the slots would have no
-  // owner until the successor's own message arrives.
+  // The sender may be a replaced primary that now follows its successor, before we have heard from that successor. A
+  // replica's header carries its primary's epoch and slots, so apply the header as an UPDATE about the successor.
+  // Otherwise the slots would have no owner until the successor's own message arrives.
   if (h.primary && sender.owns_slots() && h.slots != nullptr && h.config_epoch > sender.config_epoch)
     on_update({h.config_epoch, *h.primary, h.slots});
   return true;
@@ -61,9 +61,9 @@ void SlotOwnership::on_other_message(const Node& sender, const bus::Header& h) {
   if (is_primary && !h.primary && sender_version(h).knows_claims()) on_update({h.config_epoch, sender.id, h.slots});
 }
 
-// True if the slot passes to a primary that announces it in `epoch`. Normally `epoch` must be greater than the owner's.
-// If the owner has stopped announcing the slot, `epoch` need only exceed the last epoch in which the owner did announce
-// it. One node timeout after the owner stopped, any epoch is enough.
+// True if a primary that announces the slot in `epoch` takes it from the present owner. Normally `epoch` must exceed
+// the owner's epoch. If the owner has stopped announcing the slot, `epoch` need only exceed that of the owner's last
+// announcement of the slot. One node timeout after the owner stopped, any epoch is enough.
 bool SlotOwnership::may_take(Slot slot, ConfigEpoch epoch) const {
   if (owner(slot) == nullptr || owner(slot)->config_epoch < epoch) return true;
   const auto note = unclaimed_.find(slot.value);
@@ -81,18 +81,19 @@ SlotOwnership::Taken SlotOwnership::take(const Node& claimant, ConfigEpoch epoch
     if (before == self_ && cause != SlotMoves::Cause::kWholeMove) taken.from_self_without_move.insert(s);
     if (before == &self_->shard_primary()) {
       taken.from_shard.insert(s);
-      // If no move explains the loss of this slot, save it at once. After a move, saving can wait: the new owner has
-      // saved the change, and its newer epoch would override our files after a restart.
+      // If no move explains why our shard lost this slot, write nodes.conf at once. After a move, the write can wait:
+      // the new owner has saved the change, and its greater epoch would override our files after a restart.
       if (cause == SlotMoves::Cause::kUnexpected) files_->save_now();
     } else if (before != nullptr) {
       taken.from_other_shards = true;
     }
-    // If this is the claimant's first slot, set its epoch to the epoch of this announcement. The epoch that we had for
-    // it may be too high, because as a replica it reported its primary's epoch. With that epoch, a late announcement
-    // would seem newer than it really is.
+    // If this is the claimant's first slot, record the announcement's epoch for the claimant, even if we have a greater
+    // one. We may have got the greater one while the claimant was a replica and reported its primary's epoch. Keeping
+    // that value would make a delayed announcement look newer than it is.
     if (!claimant.owns_slots()) nodes_->set_config_epoch(claimant, epoch);
     set_owner(s, &claimant);
-    // If a newer slot list of the claimant is already known, this message is late, and the slot may have moved on.
+    // If we have already processed a newer slot list from the claimant, this message was delayed. The claimant may have
+    // given the slot away since, so mark the slot as unclaimed.
     if (epoch < compared_in_[claimant]) unclaimed_.emplace(s.value, Unclaimed{now(), epoch});
     files_->note_news();
   });
@@ -113,9 +114,9 @@ void SlotOwnership::on_shard_lost_slots(const Node& claimant, ConfigEpoch epoch,
     return roles_->follow(*next, "it took over our slots with a newer epoch");
   }
   if (taken.from_self_without_move.empty()) return;
-  // A claimant from our own shard has replaced this node. If this node still seems to own other slots, the claimant has
-  // probably given those away. Keep the keys of the lost slots: if the claimant goes down before the next sync, this
-  // node may have to take over again.
+  // A claimant from our own shard has replaced this node. If our table still lists slots for this node, the claimant
+  // has probably moved those to another shard. Keep the keys of the slots that the claimant took: if it goes down
+  // before the next sync, this node may have to take over again.
   if (claimant.shard_id == self_->shard_id) return leftovers_->keep_as_spare(taken.from_self_without_move);
   leftovers_->drop_keys(taken.from_self_without_move);
 }
@@ -129,11 +130,11 @@ void SlotOwnership::rebind(const Node& claimant, ConfigEpoch epoch, const SlotSe
   on_shard_lost_slots(claimant, epoch, taken, taken.from_shard.size() == claimed.size());
 }
 
-// Marks as unclaimed each slot that `node` owns in our table but no longer announces. The node has given such a slot to
-// an owner that we do not know yet. Clients are still sent to the old owner, as in Redis. Our UPDATEs omit the slot,
-// since they could otherwise make peers take it away from its new owner.
+// Marks as unclaimed each slot that `node` owns in our table but no longer announces. Such a slot has probably gone to
+// an owner that we do not know yet. Clients are still sent to `node`, as in Redis. Our UPDATEs about `node` omit the
+// slot: otherwise a peer that knows the new owner could give the slot back to `node`.
 void SlotOwnership::note_unclaimed(const Node& node, ConfigEpoch epoch, const std::shared_ptr<const SlotSet>& claimed) {
-  if (epoch != node.config_epoch) return;  // The message is late.
+  if (epoch != node.config_epoch) return;  // A newer message has overtaken this one.
   const Unclaimed note{.since = now(), .claimed_in = std::exchange(compared_in_[node], epoch)};
   if (!node.owns_slots()) return;
   SlotSet given_up = *of(node);
@@ -165,8 +166,8 @@ void SlotOwnership::correct_old_claims(const Node& sender, const bus::Header& h)
   });
 }
 
-// Compares the heartbeat's slots with the table. This function changes owners only if the sender is a primary. It sends
-// the current owners to a replica that is out of date. (screen_heartbeat can change owners for a replica's heartbeat.)
+// Compares the heartbeat's slots with the table. A primary's heartbeat can change owners here. A replica's cannot (but
+// see screen_heartbeat). If the sender is out of date, sends it the current owners.
 void SlotOwnership::on_heartbeat(const Node& sender, const bus::Header& h) {
   const Node* primary = sender.is_primary() ? &sender : sender.primary;
   if (primary == nullptr) return;
@@ -180,7 +181,7 @@ void SlotOwnership::on_heartbeat(const Node& sender, const bus::Header& h) {
     if (sender.slot_count == h.slots->size() && owns_all(sender, *h.slots)) cache_[sender].slots = h.slots;
     correct_old_claims(sender, h);
   } else if (primary != &sender && primary->config_epoch > h.config_epoch) {
-    // The replica thinks that its primary has no slots, and has an outdated epoch. Send it the current owners.
+    // The sender is a replica that reports no slots and an outdated epoch for its primary. Send it the current owners.
     links_->send_claim(sender, bus::ClaimBody::Step::kNews);
   }
   if (sender.is_primary() && (!is_as_known || !unclaimed_.empty())) {
@@ -196,9 +197,8 @@ void SlotOwnership::on_update(const bus::UpdateBody& body) {
   if (node == nullptr || node->config_epoch >= body.config_epoch) return;
   if (node == self_) {
     if (self_->is_replica()) return recovery_->resume_forgotten_role(body);
-    // A peer knows a newer epoch for this primary than the primary itself does. If slots are moving here, this means
-    // that the voters have accepted the move: the source's report can arrive before the voters' own. If no slots are
-    // moving here, it means that this node started from old files.
+    // A peer lists a greater epoch for this node than this node has. If slots are moving here, the voters have accepted
+    // the move, and the source's UPDATE has overtaken their messages. Otherwise this node has started from old files.
     return moves_->is_arriving() ? moves_->on_own_slots(body) : recovery_->resume_forgotten_slots(body);
   }
   if (node->is_replica()) nodes_->make_primary(*node);
@@ -214,8 +214,8 @@ void SlotOwnership::learn_owners(const bus::Ledger& ledger) {
   acceptor_->learn_in_sync_sets(ledger);
 }
 
-// Unassigns each slot that its owner has not announced for too long. That owner would only redirect clients, perhaps in
-// a circle. Does nothing while any primary is silent, because the silent primary may be the new owner.
+// Unassigns each slot that has been unclaimed for too long. Clients that we send to the old owner would only be
+// redirected, perhaps in a circle. Does nothing while any primary is silent, because that primary may be the new owner.
 void SlotOwnership::release_unclaimed() {
   const Micros limit = std::max(kUnassignedAfter, 2 * config_.node_timeout);
   if (!has_unclaimed_for(limit) || has_silent_primary()) return;

@@ -90,8 +90,9 @@ bus::Claim SlotOwnership::claim_for_epoch(ConfigEpoch epoch) const {
           .kept = of(*self_)->ranges()};
 }
 
-// True if this primary must ask the voters before it takes a new epoch. One of its replicas may have been elected
-// without its knowledge. A new epoch would then depose that replica, and lose the writes that the replica took.
+// True if this primary must ask the voters before it takes a new epoch. One of its replicas may have won an election
+// that this primary has not heard of. With a greater epoch, this primary would take the slots back, and the writes that
+// the replica has accepted since would be lost.
 bool SlotOwnership::needs_votes_for_epoch() const {
   const bool may_be_replaced = availability_->started_as_primary() || !nodes_->shard_peers(*self_).empty() ||
                                nodes_->successor_of(*self_) != nullptr;

@@ -21,8 +21,8 @@ void SlotOwnership::receive(const SlotSet& slots, ConfigEpoch epoch) {
   take_epoch(epoch);
 }
 
-// Besides taking the slots in `told`, gives up all others. This node gave those away after its files were written. If
-// it announced them in the newer epoch, it would take them back from their new owner.
+// Takes the slots in `told`, and gives up this node's other slots. This node gave those others away after its files
+// were written. If it announced them in the newer epoch, it would take them back from their new owner.
 void SlotOwnership::resume(const bus::UpdateBody& told) {
   receive(*told.slots, told.config_epoch);
   SlotSet::where([&](Slot s) { return owner(s) == self_ && !told.slots->contains(s); }).for_each([&](Slot s) {

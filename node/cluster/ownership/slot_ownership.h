@@ -38,8 +38,8 @@ class SlotOwnership : Context {
   bool owns_all(const Node& node, const SlotSet& slots) const { return !first_not_of(&node, slots); }
   // Returns the node's slots, or null if it has none.
   std::shared_ptr<const SlotSet> of(const Node& node) const;
-  // Returns the slots that the node owns and still announces. Only these may be reported to peers as its slots. Returns
-  // null if the node owns no slots at all.
+  // Returns the slots that the node owns and still announces, or null if it owns none at all. A message to a peer must
+  // list no other slots for that node.
   std::shared_ptr<const SlotSet> claimed_by(const Node& node) const;
   // Returns the node's slots as nodes.conf lists them.
   std::string_view text_of(const Node& node) const;
@@ -48,7 +48,7 @@ class SlotOwnership : Context {
   // True if the owner of at least one of the slots still announces it, and has a config epoch of `epoch` or greater.
   bool has_newer_owner(const SlotSet& slots, ConfigEpoch epoch) const;
   bool has_silent_primary() const;
-  // Returns when any slot last changed its owner, or when this node started if that is later.
+  // Returns the time of the last change of any slot's owner, or this node's start time if that is later.
   Instant changed_at() const { return changed_at_; }
   void restore(const PersistedData& stored);
   void note_start() { changed_at_ = now(); }
@@ -60,8 +60,8 @@ class SlotOwnership : Context {
   void on_heartbeat(const Node& sender, const bus::Header& h);
   void on_other_message(const Node& sender, const bus::Header& h);
   void on_update(const bus::UpdateBody& body);
-  // Applies a peer's report of what it knows (a ledger). Each slot owner in it is applied like an UPDATE, and its
-  // in-sync sets go to the acceptor.
+  // Applies a peer's report of what the peer knows (a ledger). Treats each listed slot owner like an UPDATE, and hands
+  // the listed in-sync sets to the acceptor.
   void learn_owners(const bus::Ledger& ledger);
   void release_unclaimed();
 
@@ -78,7 +78,7 @@ class SlotOwnership : Context {
   // Gives the slots to `node` without asking the voters. Used for ADDSLOTS, SETSLOT NODE, and moves in which some node
   // is too old to support a vote.
   void assign_without_vote(const SlotSet& slots, const Node& node);
-  // Leaves all slots of `node` without an owner, for example because it has become a replica or is forgotten.
+  // Unassigns all slots of `node`, for example because that node has become a replica or is being forgotten.
   void unassign_all(const Node& node);
   void note_importing(Slot slot) { unclaimed_.erase(slot.value); }
   Answer handle(const request::AddSlots& r);
@@ -95,7 +95,7 @@ class SlotOwnership : Context {
   // Gives this node the greatest epoch without a vote. Used for moves in which some node is too old to support a vote.
   // Skips `lead` further epochs, in case a peer has taken them without this node's knowledge.
   void outbid_all(uint64_t lead);
-  // Builds a request that the voters give this primary `epoch`. It has the form of a slot claim that moves no slots.
+  // Builds the request in which this primary asks the voters for `epoch`. The request is a claim that moves no slots.
   bus::Claim claim_for_epoch(ConfigEpoch epoch) const;
   void resolve_collision(const Node& sender, ConfigEpoch epoch);
   void on_epoch_request(const Node& sender, const bus::Claim& claim);

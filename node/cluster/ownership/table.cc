@@ -51,7 +51,8 @@ std::shared_ptr<const SlotSet> SlotOwnership::claimed_by(const Node& node) const
 }
 
 // Omits the slots that the node stopped announcing before it got its current epoch. nodes.conf stores one epoch for all
-// slots of a node. After a restart, that newer epoch would wrongly win such a slot back from its real owner.
+// slots of a node. After a restart, such a slot would seem to belong to the node in the current epoch, and the real
+// owner's announcements could lose against that entry.
 std::string_view SlotOwnership::text_of(const Node& node) const {
   SlotSet given_up;
   for (const auto& [slot, note] : unclaimed_) {
