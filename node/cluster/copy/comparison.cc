@@ -12,8 +12,8 @@
 namespace guccho::cluster {
 namespace {
 
-// A heartbeat to another shard carries only this many timelines of the history. That is enough for a voter there to
-// tell a candidate how far the failed primary had got.
+// A heartbeat to another shard carries only this many of the newest timelines. They show how far the sender's log
+// reaches, which is all that a voter must tell a candidate after the sender goes down.
 constexpr size_t kTimelinesForOtherShards = 2;
 
 }  // namespace
@@ -30,15 +30,16 @@ bool LocalCopy::holds_nothing_of(const Node& primary) const {
   if (held_.source.is_null()) return true;
   if (held_.source == primary.id) return false;
   if (held_.source == self_->id) return non_empty_.empty();
-  // The data came from neither this node nor `primary`. Count it as a copy of the primary's data, unless its source is
-  // known to be in another shard.
+  // The data came from neither this node nor `primary`. Count it as a copy of the primary's data, unless the node that
+  // it came from is known to be in another shard.
   const Node* source = nodes_->find(held_.source);
   if (source == nullptr || source->primary == &primary) return false;
   return !source->shard_id.is_null() && !primary.shard_id.is_null() && source->shard_id != primary.shard_id;
 }
 
-// Returns the copy that this node offers to its peers. It offers none in two cases: it is a former primary that has
-// no keys and has not synced yet, or its copy is unrelated to the shard's data (it began on a different timeline).
+// Returns the copy that this node offers to its peers. There is none in two cases:
+// - This node is a former primary that has no keys and has not synced yet.
+// - The copy is unrelated to the shard's data: the two began on different timelines.
 HeldData LocalCopy::offered_copy() const {
   const bool is_empty = self_->is_replica() && held_.source == self_->id && non_empty_.empty();
   const Origin origin = self_->primary != nullptr ? origin_of(history_, *self_->primary) : Origin::kUnknown;
@@ -58,8 +59,9 @@ bool LocalCopy::is_ahead(const Node& replica, const NodeId& primary, const Node&
   return replica.generation_heard && replica.generation.held_source == primary && rank_copies(replica, other) > 0;
 }
 
-// A primary that comes back stays flagged as failed for two more node timeouts. This replica should not stand for
-// election in that time if the primary may have more data. The primary will either sync it or ask it to take over.
+// A primary that comes back stays flagged as failed for two more node timeouts, so its replica could still be elected.
+// That would lose any writes that only the primary has. So this replica waits, and the primary either syncs it or asks
+// it to take over.
 bool LocalCopy::primary_is_back_with_more() const {
   const Node& primary = *self_->primary;
   const bool answers = links_->is_open(primary) && failures_->has_answered(primary) &&

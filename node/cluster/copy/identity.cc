@@ -50,8 +50,8 @@ void LocalCopy::start() {
   files_->must_save_state_file();
 }
 
-// A replica adopts the shard ID of its primary. A primary that has lost its shard ID takes it back from a replica, so
-// that it still recognizes data that came from the shard's earlier primaries.
+// A replica adopts the shard ID of its primary. A primary that has lost its shard ID takes the ID back from a replica.
+// The primary needs the ID to recognize data that came from the shard's earlier primaries.
 void LocalCopy::on_shard_id(const Node& sender) {
   const bool is_returned = sender.primary == self_ && std::exchange(has_made_up_shard_id_, false);
   if ((&sender != self_->primary && !is_returned) || self_->shard_id == sender.shard_id) return;
@@ -62,7 +62,7 @@ void LocalCopy::on_shard_id(const Node& sender) {
 void LocalCopy::on_generation(const Node& sender) {
   if (&sender != self_->primary || sender.generation.awaiting_takeover) return;
   note_primary_offset();
-  // Fill in the generation if the sync ended before this replica had heard it from the primary.
+  // A sync can end before this replica has heard the primary's data generation. If so, fill in the generation now.
   if (held_.source == sender.id && held_.generation.value == 0) hold({sender.id, sender.generation.generation});
 }
 
@@ -78,8 +78,8 @@ DataGeneration LocalCopy::next_generation() const {
   return DataGeneration(std::max(generation_.value + 1, seconds));
 }
 
-// Begins a new data generation when this primary starts. If the start lost no data, an earlier loss stays marked as
-// accepted: a replica that has not synced since that loss would otherwise refuse to sync.
+// Begins a new data generation when this primary starts. If no data was lost in this restart, an earlier loss stays
+// marked as accepted. Without the mark, a replica that has not synced since the earlier loss would refuse to sync.
 void LocalCopy::begin_generation(bool has_lost_data) {
   generation_ = next_generation();
   is_partial_ = false;
@@ -88,7 +88,7 @@ void LocalCopy::begin_generation(bool has_lost_data) {
   has_lost_data ? disown() : hold_own_data();
 }
 
-// Records that this primary has lost data: what it holds now does not include what it held in earlier generations.
+// Records that this primary has lost data: its copy no longer includes the earlier data generations.
 void LocalCopy::disown() {
   base_ = generation_;
   hold({});
@@ -104,8 +104,8 @@ void LocalCopy::serve_after_loss(DataLoss::Kind kind, bool is_accepted) {
   files_->must_save_state_file();
 }
 
-// Called when this primary becomes a replica because its files were too old to serve. It still offers their data to its
-// peers as a partial copy, which may be the shard's last copy if the new primary loses its data too.
+// Called when this primary becomes a replica because its files were too old to serve. This node still offers the data
+// in the files as a partial copy. If the new primary loses its data too, this copy could be the shard's last.
 void LocalCopy::offer_old_files(const Node& new_primary) {
   if (non_empty_.empty() || leaves_emptied_shard(new_primary)) return;
   hold({.source = self_->id});
@@ -129,8 +129,8 @@ void LocalCopy::end_outdated() {
   if (std::exchange(outdated_until_, std::nullopt)) files_->save_state_file();
 }
 
-// Clears the outdated mark once this replica has caught up: its copy has reached either the epoch that it had missed,
-// or the primary's last reported offset. The second test is needed because a Redis primary logs no epochs.
+// Clears the outdated mark once this replica has caught up: the copy has reached the epoch in the mark, or the
+// primary's last reported offset. The offset test is needed because a Redis primary logs no epochs.
 void LocalCopy::review_outdated() {
   const Node* primary = self_->primary;
   if (!is_outdated() || primary == nullptr || !is_loaded_) return;
@@ -151,20 +151,20 @@ void LocalCopy::on_promotion() {
   hold_own_data();
 }
 
-// True if following `primary` takes this node to another shard, and its current shard has no slots left.
+// True if `primary` is in another shard than this node, and this node's shard has no slots left.
 bool LocalCopy::leaves_emptied_shard(const Node& primary) const {
   const Node& former = self_->shard_primary();
   if (former.owns_slots() || primary.shard_id == self_->shard_id) return false;
-  // Different shard IDs prove different shards only if this node has the same ID as its old primary. That is not so
-  // under a Redis 7.0 primary, where each replica has an ID of its own.
+  // Different shard IDs prove different shards only if this node shares the shard ID of its old primary. Under a Redis
+  // 7.0 primary it does not: each replica makes up its own shard ID.
   if (former.shard_id == self_->shard_id && !has_made_up_shard_id_ && !primary.shard_id.is_null()) return true;
   const NodeId& ours = self_->primary_at_start;
   return !ours.is_null() && !primary.primary_at_start.is_null() && primary.primary_at_start != ours;
 }
 
-// Called before this node follows `primary`. If `primary` is in another shard, this node takes that shard's ID, and its
-// old copy could be mistaken for that shard's data. So this node records that it holds no data. It does so only if the
-// old copy is worthless, which means that the copy has no keys or that the old shard has no slots left.
+// Called before this node follows `primary`. A node that joins another shard takes that shard's ID, so its old copy
+// could pass for the new shard's data. To prevent that, this node records that it holds no data. It keeps the old
+// record if the copy is still of use: the copy has keys, and the old shard still has slots.
 void LocalCopy::forget_empty_copy(const Node& primary) {
   if (held_.source == primary.id || (!primary.shard_id.is_null() && primary.shard_id == self_->shard_id)) return;
   SlotSet kept = non_empty_;
@@ -176,8 +176,8 @@ void LocalCopy::forget_empty_copy(const Node& primary) {
 
 void LocalCopy::before_following(const Node& primary) {
   if (moves_->has_moved_shard_to(primary)) {
-    // The old shard's keys have moved, so the next full sync may discard this copy. The copy is identified by its root
-    // (its first timeline). During a full sync the copy has no root yet, so use that of the old primary.
+    // The old shard's keys have moved, so the next full sync is allowed to discard this copy. The copy is identified by
+    // its root (its first timeline). During a full sync the copy has no root yet, so use the old primary's root.
     released_root_ =
         replication_.full_sync && !history_.is_known() ? root_of(self_->shard_primary()).name : history_.root;
   }

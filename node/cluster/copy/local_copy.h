@@ -5,7 +5,7 @@
 // Messages:  Each heartbeat carries the copy's timeline history, its data generation, and the shard's *root* (the
 //            timeline on which the shard's data began). A vote says what the voter last heard from the failed primary.
 // Saved:     The state file has the generation, the data's source, the roots, the outdated mark and the last loss.
-// Waits:     A copy stays outdated until it has caught up with its primary, or until this node serves it.
+// Waits:     A copy stays outdated until this node has caught up with its primary, or begins to serve the copy.
 #pragma once
 
 #include <compare>
@@ -34,7 +34,7 @@ class LocalCopy : Context {
   const TimelineHistory& history() const { return history_; }
   const ReplicationStatus& replication() const { return replication_; }
   const Fitness& fitness() const { return fitness_; }
-  // Returns when the last byte came over the replication link.
+  // Returns the time at which the last byte came over the replication link.
   std::optional<Instant> linked_until() const { return linked_until_; }
   void on_event(const FilesFound& e);
   void on_event(const DatasetLoaded& e);
@@ -87,7 +87,7 @@ class LocalCopy : Context {
   bool primary_is_back_with_more() const;
   bus::GenerationInfo generation_info() const;
   bus::HistoryInfo history_info_for(const Node& receiver) const;
-  // Returns the history that this voter has last heard from the candidate's primary.
+  // Returns the timeline history that the candidate's primary last reported to this voter, and the age of the report.
   std::optional<bus::Witness> witness_for(const Node& candidate) const;
 
   // --- the roots of the shards (roots.cc) ---
@@ -96,8 +96,8 @@ class LocalCopy : Context {
   // Called when this replica is promoted. Copies the shard's root from the old primary's entry to this node's entry.
   void inherit_root();
   void forget_root(const Node& former_primary) { roots_[former_primary] = {}; }
-  // Called when this replica leaves its primary for another one. If the old primary is healthy, it still has the data.
-  // The next full sync may then discard this copy without first saving it to a file.
+  // Called when this replica switches to another primary. If the old primary is reachable and has the same data, this
+  // copy is redundant. The next full sync is then allowed to discard the copy without first saving it to a file.
   void release_redundant_copy();
   void review_root();
 
@@ -108,7 +108,7 @@ class LocalCopy : Context {
   void forget_witnesses() { sightings_.clear(); }
 
  private:
-  // A timeline history that this replica's primary reported to a voter or to this node, and when it did so.
+  // A timeline history that this replica's primary reported to a voter or to this replica, and the time of the report.
   struct Sighting {
     TimelineHistory history;
     Instant at{};
@@ -154,8 +154,8 @@ class LocalCopy : Context {
   TimelineName released_root_;
 
   DataLoss loss_;
-  // The highest offset in the primary's heartbeats while the replication link was down. If the timeline histories
-  // cannot be compared, this offset shows how many writes this replica missed.
+  // The highest offset that the primary reported in a heartbeat while the replication link was down. If the timeline
+  // histories cannot be compared, this offset shows how many bytes of writes this replica missed.
   ReplOffset primary_reached_;
   std::vector<Sighting> sightings_;
 };

@@ -1,9 +1,9 @@
 // A node that begins to serve less than its shard held records the loss, and the operator reports it as DataLost.
 //
-// With `acknowledge primary`, a promoted replica may lack the last writes. That is not reported if the replica stayed
-// linked until its primary went down, but it is reported if the replica was cut off earlier. To tell the cases apart,
-// each vote says how far the primary had got when the voter last heard from it. If the replica lacks some of those
-// writes, and its link was already silent when the voter heard of them, then the replica was cut off.
+// With `acknowledge primary`, a promoted replica may lack the last writes. It reports no loss if it stayed linked until
+// its primary went down, but it does if it was cut off earlier. To tell the cases apart, each vote carries the
+// primary's last report to the voter, and the age of that report. The replica was cut off if it lacks some of the
+// reported writes, and its replication link was already silent at the time of the report.
 #include <fmt/core.h>
 
 #include "node/cluster/copy/local_copy.h"
@@ -36,8 +36,8 @@ void LocalCopy::note_primary_offset() {
 int64_t LocalCopy::bytes_missed_while_cut_off(const Sighting& sighting) const {
   const int64_t missed = timelines::bytes_only_in(sighting.history, history_);
   if (missed == 0) return 0;
-  // Each start of the primary begins a new timeline. If this replica lacks the newest one that was reported, it was
-  // never linked to that run of the primary, so it was cut off.
+  // The primary begins a new timeline each time it starts. If this replica lacks the newest timeline in `sighting`, it
+  // has not synced since the primary began that timeline. So this replica was cut off.
   if (std::ranges::count(history_.timelines, sighting.history.timelines.back().name, &timelines::Timeline::name) == 0)
     return missed;
   if (linked_until_ > sighting.at - kHeartbeatInFlight) return 0;
@@ -81,8 +81,9 @@ bool LocalCopy::may_lack_last_writes() const {
 void LocalCopy::record_loss_by_promotion() {
   const Node& primary = *self_->primary;
   if (in_sync_->is_in_sync() && !replication_.diverged && !is_outdated()) return;
-  // A former primary holds its own data, so having no keys is normally no loss. It is a loss if the shard that it has
-  // joined has writes, and the two copies are unrelated (they began on different timelines).
+  // A former primary that still holds its own data has normally lost nothing, even if it has no keys. The exception is
+  // a node that has since joined a shard with unrelated data (begun on a different timeline): it lacks that shard's
+  // writes.
   const bool is_foreign =
       origin_of(history_, primary) == Origin::kForeign && primary.told.copy.last_write > ReplOffset();
   if ((held_.source != self_->id || is_foreign) && holds_nothing_of(primary) && !replication_.link_up) {

@@ -16,12 +16,12 @@ void LocalCopy::on_event(const DatasetLoaded& e) {
   replication_.offset = e.offset;
   step_->changed(Urgency::kNow);
   if (self_->is_primary()) return;
-  // A replica's files always count as partial, since the primary may have taken more writes in the meantime.
+  // A replica's files always count as partial, since the primary may have taken more writes while the replica was down.
   is_partial_ = e.outcome != DatasetLoaded::Outcome::kNothing;
   if (!is_partial_ && held_ != HeldData()) hold({});
   if (self_->primary == nullptr) return;
-  // If the files have keys but their source is unknown, this node stopped before it saved the source. Assume that the
-  // keys came from its primary. Assume nothing about empty files, which may predate the first sync.
+  // If the files have keys from an unknown node, this replica stopped before it recorded where the keys came from.
+  // Assume that they came from its primary. Assume nothing about empty files, which may predate the first sync.
   if (is_partial_ && !e.non_empty.empty() && held_.source.is_null()) hold({.source = self_->primary->id});
   step_->emit(SetReplicaOf{.primary = self_->primary->id, .reason = "as before the restart"});
   if (self_->primary->version.knows_histories()) gossip_->send_ping(*self_->primary);
@@ -40,7 +40,8 @@ void LocalCopy::on_event(const ReplicationStatus& e) {
 }
 
 // Called when this node is about to take writes that its files will not get. The files may still be marked as complete,
-// but that mark is valid for only one data generation. So begin a new generation, which makes a restart distrust them.
+// but the mark is valid for only one data generation. Begin a new generation, so that this node does not trust the mark
+// after a restart.
 void LocalCopy::on_event(const FilesEnded&) {
   if (!is_loaded_ || !self_->is_primary() || held_.source != self_->id) return;
   generation_ = next_generation();
@@ -63,8 +64,8 @@ void LocalCopy::on_event(const SyncedFrom& e) {
       step_->changed(Urgency::kTick);
     }
   }
-  // Record which of the primary's data generations this copy came from. Leave that unknown if the primary has restarted
-  // and awaits a takeover: it syncs no replica in that state, so the copy is from before the restart.
+  // Record which of the primary's data generations this copy came from. A primary that awaits a takeover has restarted,
+  // and has synced no replica since. This copy then predates the generation that the primary reports, so record none.
   const bool is_named = primary->generation_heard && !primary->generation.awaiting_takeover;
   const HeldData synced{e.primary, is_named ? primary->generation.generation : DataGeneration()};
   if (synced == held_) return;

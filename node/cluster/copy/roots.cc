@@ -1,6 +1,6 @@
-// Tracks each shard's root: the timeline on which the shard's data began. A serving primary announces its root, and its
-// replicas and the voters store it. Each heartbeat also carries the root of the receiver's shard, so a node that has
-// lost its files learns that root from any peer.
+// Tracks each shard's root: the timeline on which the shard's data began. A serving primary announces the root, and the
+// primary's replicas and the voters store it. Each heartbeat also carries the root of the receiver's shard, so a node
+// that has lost its files learns its own shard's root from any peer.
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
@@ -27,9 +27,9 @@ void LocalCopy::rename_root(const Node& primary, TimelineName name) {
   if (name != root_of(primary).name) set_root(primary, {name, root_of(primary).version + 1});
 }
 
-// Handles a peer's report of this shard's root (the timeline on which its data began). The report wins if its version
-// is higher than the known one. With equal versions, it wins only if the sender is this node's primary. But a serving
-// primary never gives up its root. It raises its own version above the peer's instead.
+// Handles a peer's report of this shard's root (the timeline on which the shard's data began). The root with the higher
+// version wins. In a tie, the report wins only if it comes from this node's primary. A serving primary is the
+// exception: it keeps its root, and gives that root a higher version than the reported one.
 void LocalCopy::learn_root_of_own_shard(const Node& sender, const bus::ShardRoot& told) {
   const Node& primary = self_->shard_primary();
   const bus::ShardRoot known = root_of(primary);
@@ -55,8 +55,8 @@ void LocalCopy::release_redundant_copy() {
   if (primary->told.root.name == history_.root) released_root_ = history_.root;
 }
 
-// On a serving primary, records the timeline on which its data began as the shard's root. Data that was written by an
-// older release has no root. The shard then keeps the root that it had, so a temporary downgrade does not change it.
+// On a serving primary, records the timeline on which the data began as the shard's root. Data that an older release
+// wrote names no such timeline. The shard then keeps its known root, so that the root survives a temporary downgrade.
 void LocalCopy::review_root() {
   if (!recovery_->has_settled_data() || !history_.is_known()) return;
   if (history_.root != TimelineName()) return rename_root(*self_, history_.root);

@@ -1,7 +1,8 @@
 // A primary asks the voters to store its in-sync set, and a voter answers.
 //
-// A voter elects no replica that is missing from the newest set it knows. After voting for a replica, the voter refuses
-// any set that omits this replica, until it learns who won. So majorities cannot both remove a replica and elect it.
+// A voter votes only for a replica that is in the newest set that the voter knows. After the vote, the voter refuses
+// any set without that replica, until it learns who won. Any two majorities share a voter, so a replica cannot be both
+// removed from the set and elected.
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
@@ -30,9 +31,8 @@ void InSyncReplicas::restart_round() {
   is_round_won_ = false;
 }
 
-// Returns the round that collects the voters' answers for `set`, and restarts it if the set has changed. The set can
-// change without a call to propose(): after a restart, a peer may tell this primary of a newer set that it had
-// forgotten.
+// Returns the round that collects the voters' answers for `set`, and restarts the round if the set has changed. The set
+// can change without a call to propose(): a primary that restarts from old files can learn its newest set from a peer.
 Round& InSyncReplicas::round_for(const InSyncSet& set) {
   if (proposed_ != set) {
     proposed_ = set;
@@ -51,7 +51,7 @@ bool InSyncReplicas::confirm(const Node& primary, const InSyncSet& set) {
 }
 
 // Sends this primary's newest set to the voters until a majority has stored it. The replicas get the set too, so that
-// each one knows whether it may stand for election.
+// each one knows whether it is allowed to stand for election.
 void InSyncReplicas::pursue() {
   const InSyncSet* set = acceptor_->in_sync_sets().of(self_->id);
   if (set == nullptr || !files_->can_save()) return;
@@ -62,13 +62,13 @@ void InSyncReplicas::pursue() {
   round.ask_again_at(now() + failures_->repeat_period(kAskForSetAgain));
   for (const Node* n : *nodes_) {
     if (n == self_ || (!voters_->is_voter(*n) && n->primary != self_)) continue;
-    // Until a majority agrees, ask even the voters that have accepted. A voter's answer does not count while it is
-    // unclear whether an election has replaced that voter. A later answer may remove the doubt.
+    // Until a majority agrees, ask even the voters that have accepted. An acceptance does not count while an election
+    // may have replaced the voter that sent it. Later answers can tell this primary how that election ended.
     if (!is_round_won_ || !round.has_accepted(n->id)) links_->send_claim(*n, bus::ClaimBody::Step::kAskRoster);
   }
 }
 
-// Answers a primary that asks this node to store its set. The acceptor has already read the set from the request.
+// Answers a primary's request to store its in-sync set. The acceptor has already read the set from the request.
 void InSyncReplicas::on_request(const Node& sender) {
   const InSyncSet* set = acceptor_->in_sync_sets().of(sender.id);
   if (set == nullptr) return;
@@ -86,11 +86,11 @@ void InSyncReplicas::on_stored(const Node& sender, const bus::Message& m) {
 }
 
 void InSyncReplicas::on_generation(const Node& sender, const bus::GenerationInfo& told) {
-  // If the sender has a new boot ID, it may have lost its files. So ask it again to store this node's in-sync set.
+  // A sender with a new boot ID may have lost its files, and with them this node's in-sync set. So send the set again.
   if (told.boot != sender.generation.boot) round_.forget_acceptance(sender.id);
   if (&sender == self_->primary && told.keeps_roster != sender.generation.keeps_roster) step_->changed(Urgency::kNow);
-  // A primary may have stopped using `acknowledge replica` while this node still enforces its old in-sync set. If so,
-  // send that set to the primary, which can then cancel it.
+  // The sender may be a primary that has stopped using `acknowledge replica`, while this node still enforces the
+  // sender's old in-sync set. If so, send the set to the sender, which can then cancel it.
   if (sender.is_primary() && !told.keeps_roster && !told.awaiting_takeover &&
       acceptor_->in_sync_sets().binding(sender.id) != nullptr) {
     links_->send_claim(sender, bus::ClaimBody::Step::kNews);

@@ -7,12 +7,12 @@
 //
 // States:    Off -> Gathering -> Proposed -> Open. Open begins when a majority has stored the primary's first set.
 //            A slot owner acknowledges writes only in Off and Open. After an election or a restart it is in Gathering.
-// Messages:  AskRoster asks a voter to store a set, and RosterStored confirms it. Before the primary drops a running
-//            replica, it sends health notes that ask peers to probe its client port.
+// Messages:  AskRoster asks a voter to store a set, and RosterStored confirms it. Before dropping a running replica,
+//            the primary sends health notes that ask peers to probe the primary's client port.
 // Saved:     The acceptor saves each set.
 // Waits:     Gathering waits up to 250 ms for running replicas, and with no limit for a reachable majority.
 //            A replica falls behind when its link ends, or after a node timeout without progress. Replies then wait,
-//            with no limit, until a majority has stored a set without it.
+//            with no limit, until a majority has stored a set without that replica.
 #pragma once
 
 #include <optional>
@@ -34,10 +34,11 @@ class InSyncReplicas : Context {
   const MemberRule& rule() const { return rule_; }
   // True if client replies are held back until a majority of the voters has stored a new in-sync set.
   bool waits_for_voters() const;
-  // Called when this node loses slots to another node. Client replies that still wait for replicas must never be sent.
+  // Called when this node loses slots to another node. The new owner may lack the writes whose replies still wait for
+  // replicas here, so those replies must never be sent.
   void note_lost_slots();
   void on_reelection();
-  // Called when a peer that was asked to probe this primary's client port reports that it could connect.
+  // Called when a peer reports that its probe could connect to this primary's client port.
   void on_port_open();
   void review();
   void check() const;
@@ -47,7 +48,7 @@ class InSyncReplicas : Context {
   bool is_confirmed() const;
   void on_request(const Node& sender);
   void on_stored(const Node& sender, const bus::Message& m);
-  // Must be called before `told` is stored in `sender`, since it compares the new values with the old ones.
+  // Compares `told` with the sender's previous report, so it must be called before `told` is stored in `sender`.
   void on_generation(const Node& sender, const bus::GenerationInfo& told);
   void close_votes(const NodeId& candidate, CurrentEpoch epoch) { round_.close_votes(candidate, epoch); }
 
@@ -56,8 +57,9 @@ class InSyncReplicas : Context {
   // Returns true if this replica's primary has an in-sync set that does not list this replica.
   bool is_left_out() const;
   bus::Standing own_standing() const;
-  // Returns an in-sync set entry for this replica's primary. A candidate's vote request carries a set with only this
-  // entry, so that the old primary can be elected again if the winner goes down right after the election.
+  // Returns an in-sync set entry for this replica's primary. This replica's vote request carries a provisional set with
+  // only this entry. If this replica wins, that set becomes its first in-sync set. So the old primary can be elected
+  // again if this replica goes down right after the election.
   InSyncSet::Entry entry_of_primary() const;
   void ask_for_missed_set();
   // Returns the in-sync replicas to report, or nullopt if the shard has no set.
@@ -71,7 +73,8 @@ class InSyncReplicas : Context {
   struct Awaited {
     InSyncSet::Entry entry;
     uint64_t since_version = 0;  // the first version of `rule_` that waits for this replica
-    // The log's end when replies began to wait for this replica. At this offset, the replica has all earlier writes.
+    // The log's end offset at the time that replies began to wait for this replica. Once the replica reaches this
+    // offset, it has every write that was acknowledged without it.
     std::optional<ReplOffset> needs;
     ReplOffset received;
     Instant progress_at{};
@@ -85,12 +88,12 @@ class InSyncReplicas : Context {
     std::vector<NodeId> confirmed;
     Instant serves_since{};
     Instant reviewed_at{};
-    // The log's end offset is sampled every 100 ms, and these are the last two samples. Once a replica has reached the
-    // older one, it is close enough that replies begin to wait for it.
+    // The log's end offset is sampled every 100 ms, and these are the last two samples. A replica that has reached the
+    // older sample has nearly caught up, so replies begin to wait for that replica.
     ReplOffset older_mark;
     ReplOffset newer_mark;
     Instant marked_at{};
-    // Before it drops a running replica, this primary checks its own client port and bus port. These are the timers.
+    // The timers for the checks of this primary's client port and bus port, which precede dropping a running replica.
     std::optional<Instant> port_check_until;
     Instant query_at{};
   };

@@ -14,7 +14,8 @@
 namespace guccho::cluster {
 namespace {
 
-// A new primary waits this long for running replicas to join its first in-sync set, to avoid holding the only copy.
+// A new primary waits this long for running replicas to join its first in-sync set. With an empty set, the primary
+// would acknowledge writes that no other node has.
 constexpr Millis kGatherTime{250};
 constexpr Millis kMarkPeriod{100};
 constexpr Millis kLookAtJoiner{2};
@@ -60,9 +61,11 @@ void InSyncReplicas::admit_replicas() {
   }
 }
 
-// Updates `replica.keeps_up`. A replica keeps up if it is a known node, is linked with an unchanged boot ID, and has
-// made progress within the node timeout. Having the whole log counts as progress. The timeout restarts if this primary
-// was suspended.
+// Updates `replica.keeps_up`. A replica keeps up if all of these hold:
+// - It is a known node.
+// - It is linked, and its boot ID is unchanged.
+// - It has made progress within the node timeout. Having the whole log counts as progress.
+// The timeout restarts if this primary was suspended.
 void InSyncReplicas::follow_progress(Awaited& replica, bool was_suspended) {
   const ReplicationStatus& status = copy_->replication();
   const auto report = std::ranges::find_if(
@@ -94,9 +97,10 @@ bool InSyncReplicas::drops_running_replica(const InSyncSet& set, const Entries& 
   });
 }
 
-// Returns true if this primary is allowed to drop a running replica from the in-sync set. The replica might lag only
-// because this primary's client port is closed. In that case it must stay electable, so peers first probe that port.
-// The drop is allowed as soon as a peer connects, or else after the replica has had time to take over.
+// Returns true if this primary is allowed to drop a running replica from the in-sync set. Replicas sync through this
+// primary's client port, so the replica might lag only because that port is closed. The replica must then stay
+// electable, so peers first probe the port. The drop is allowed as soon as a peer connects, or else after the replica
+// has had time to take over.
 bool InSyncReplicas::check_own_port() {
   if (primary_.port_check_until) return now() >= *primary_.port_check_until;
   bool has_asked = false;
@@ -111,9 +115,9 @@ bool InSyncReplicas::check_own_port() {
   return !has_asked;
 }
 
-// True if a majority of the voters has recently sent a message through this node's own bus port. This is checked
-// before a replica is dropped. If the port were closed, the voters could store a set without the replica, but their
-// answers would never arrive. This primary could then acknowledge nothing, and the replica could not be elected.
+// True if a majority of the voters has recently reached this primary's bus port. This is checked before a replica is
+// dropped. If the port were closed, the voters could store a set without the replica, but their answers would never
+// arrive. This primary could then acknowledge nothing, and the replica could not be elected.
 bool InSyncReplicas::check_voters_get_through() {
   Tally heard = voters_->tally();
   for (const Node* n : *nodes_) {
@@ -139,8 +143,8 @@ void InSyncReplicas::update_set() {
   if (!drops) primary_.port_check_until.reset();
   if (last != nullptr && last->members == entries) return;
   if (!files_->can_save() || (is_first && keep_gathering(entries))) return;
-  // Propose a set only while a majority of the voters is reachable. If only a minority stored the set, client replies
-  // would still have to wait, and the set could keep a good replica from being elected.
+  // Propose a set only while a majority of the voters is reachable. A set that only a minority has stored releases no
+  // client replies. But that minority would refuse to vote for a replica that the set omits, even a good one.
   if (availability_->is_confirming_presence() || !voters_->reaches_quorum()) return;
   if (drops && !(check_own_port() && check_voters_get_through())) return;
   for (Awaited& a : primary_.awaited) a.was_listed |= lists(entries, a.entry);
@@ -148,8 +152,8 @@ void InSyncReplicas::update_set() {
   propose(true, std::move(entries));
 }
 
-// Stops waiting for a replica that has fallen behind, once a majority has stored a set without it. A replica that no
-// set has ever listed cannot be elected, so it is released immediately.
+// Stops waiting for a replica that has fallen behind, once a majority has stored a set without that replica. A replica
+// that no set has ever listed cannot be elected, so this primary stops waiting for it at once.
 void InSyncReplicas::take_confirmation() {
   const bool is_stored = primary_.phase != Phase::kGathering && is_confirmed();
   if (is_stored) primary_.phase = Phase::kOpen;
@@ -194,8 +198,8 @@ void InSyncReplicas::publish_rule() {
   const bool has_switched = rule.active != rule_.active;
   rule_ = std::move(rule);
   step_->changed(Urgency::kNow);
-  // If this primary starts or stops waiting for replicas, send them a heartbeat now. It tells them whether to report
-  // each write immediately.
+  // If this primary starts or stops waiting for replicas, send them a heartbeat now. The heartbeat tells them whether
+  // to report each write immediately.
   if (has_switched) gossip_->ping_replicas();
 }
 

@@ -1,5 +1,5 @@
-// A replica is in sync if its primary's in-sync set lists it with its current boot ID. The boot ID is a random number
-// that changes whenever the replica loses data.
+// A replica is in sync if the primary's in-sync set lists the replica's node ID and current boot ID. The boot ID is a
+// random number that changes whenever the replica loses data.
 #include <fmt/core.h>
 
 #include "node/cluster/copy/local_copy.h"
@@ -31,8 +31,9 @@ InSyncSet::Entry InSyncReplicas::entry_of_primary() const {
   return {self_->primary->id, has_its_data ? told.boot : InSyncSets::kNoBoot};
 }
 
-// Asks the voters for the last in-sync set of this replica's failed primary. That set may have reached only some nodes.
-// The query and the answers both carry the sets that their sender knows, so whichever side lacks the set learns it.
+// If this replica's primary is flagged as failed, asks the voters for the primary's last in-sync set, which may have
+// reached only some nodes. The query and each answer carry all sets that their sender knows. So this replica can learn
+// the set from a voter, and a voter can learn it from this replica.
 void InSyncReplicas::ask_for_missed_set() {
   const Node* primary = self_->primary;
   if (primary == nullptr || !primary->failed() || is_in_sync()) return;

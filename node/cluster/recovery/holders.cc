@@ -11,8 +11,8 @@
 
 namespace guccho::cluster {
 
-// True if data that came from the node `source` may be this shard's data. The source can be an earlier primary of the
-// shard, whose data may be all that is left. A node whose shard is unknown counts too, since it may be such a primary.
+// True if `source` may be, or may have been, a node of this shard. Data from an earlier primary of the shard may be all
+// that is left. A node whose shard is unknown counts too, since it could be such a primary.
 bool Recovery::is_of_this_shard(const NodeId& source) const {
   if (source.is_null()) return false;
   const Node* node = nodes_->find(source);
@@ -20,8 +20,8 @@ bool Recovery::is_of_this_shard(const NodeId& source) const {
          node->shard_id == self_->shard_id;
 }
 
-// True if `node` may belong to this shard. The roles that this node loaded from outdated files may be wrong: a node
-// that is now its replica may still be listed as its primary.
+// True if `node` may belong to this shard. The test does not rely on roles alone, since this node may have loaded them
+// from outdated files. Such files can list one of this node's replicas as this node's primary.
 bool Recovery::was_in_this_shard(const Node& node) const {
   if (node.primary == self_) return true;
   if (node.owns_slots() || primary_or_self(node).owns_slots()) return false;
@@ -33,7 +33,7 @@ bool Recovery::holds_lost_data(const Node& replica) const {
   const NodeId& source = replica.generation.held_source;
   const Origin origin = copy_->origin_of(replica.told.copy, *self_);
   if (origin != Origin::kUnknown) return origin == Origin::kShard && !replica.told.is_loading && !source.is_null();
-  // Accept a former primary that offers its own data, even though it may not have this shard's ID yet.
+  // A replica that was a primary offers its own data. Accept that data even if the replica lacks this shard's ID.
   return source == replica.id || is_of_this_shard(source);
 }
 
@@ -59,9 +59,8 @@ bool Recovery::is_better(const Node& replica, const Node* best) const {
 bool Recovery::holds_more_than(const Node& replica, const OlderCopy& files) const {
   if (copy_->origin_of(files.history, *self_) == Origin::kForeign && replica.told.copy.last_write > ReplOffset())
     return true;
-  // Decide who wins if `replica` and this primary's files are equally good. The replica can win only if the files are
-  // from an earlier data generation, and only if its own copy was not loaded from disk. It is preferred because serving
-  // the files would report a possible loss, which a takeover by the replica can avoid.
+  // In a tie, `replica` wins if this primary's files are from an earlier data generation and the replica's copy was not
+  // loaded from disk. Serving the files would make this primary report a possible loss, which a takeover can avoid.
   const bool wins_tie = files.is_of_earlier_generation && !replica.generation.held_partial;
   const std::partial_ordering order = timelines::rank(replica.told.copy, files.history);
   if (order == std::partial_ordering::unordered) return replica.offset > files.offset || wins_tie;
@@ -73,8 +72,8 @@ bool Recovery::holds_more_than(const Node& replica, const OlderCopy& files) cons
 Recovery::Holders Recovery::find_holders(const AwaitingTakeover& wait) const {
   Holders holders;
   for (const Node* n : *nodes_) {
-    // A Redis node never reports which data it holds, so it is never asked to take over. If it is a replica of this
-    // primary, it causes only a limited wait. Otherwise it is skipped.
+    // A Redis node never reports which data it holds, so it is never asked to take over. This primary waits a limited
+    // time for its own Redis replicas, and ignores all other Redis nodes.
     const bool is_redis = failures_->has_answered(*n) && !n->is_guccho();
     const bool is_replica = n->primary == self_;
     if (!n->is_peer() || (is_redis && !is_replica)) continue;
@@ -91,8 +90,8 @@ Recovery::Holders Recovery::find_holders(const AwaitingTakeover& wait) const {
     if (has_more && can_be_asked && is_better(*n, holders.best)) holders.best = n;
     const Origin origin = copy_->origin_of(n->told.copy, *self_);
     holders.some_foreign |= origin == Origin::kForeign;
-    // A replica offers its copy only if the copy began on the timeline that the replica knows as the shard's root. A
-    // replica with the right copy may still remember another root. Wait until such a replica learns the current root.
+    // A replica offers its copy only if the copy began on the shard's root timeline. If the replica remembers an old
+    // root, it wrongly withholds a good copy. So wait until the replica learns the current root.
     const TimelineName its_root = n->told.receivers_root.name;
     const bool lacks_root =
         origin == Origin::kShard && its_root != TimelineName() && its_root != copy_->root_of(*self_).name;

@@ -1,5 +1,5 @@
 // Files that are marked as complete can still be old, if the volume was restored from a snapshot. So a primary asks its
-// replicas before it serves such files. If its peers know a newer role or newer slots for it, it adopts those.
+// replicas before it serves such files. A node also adopts its role and slots from peers that know newer ones.
 #include <fmt/core.h>
 
 #include "node/cluster/acceptor/acceptor.h"
@@ -17,8 +17,8 @@
 namespace guccho::cluster {
 namespace {
 
-// This primary's restart began a new timeline, which is the last one in `files`. A replica's copy that includes this
-// timeline has only what this primary has sent since the restart.
+// True if a replica's `copy` includes the last timeline in `files`, which this primary began at its restart. The
+// replica has then synced since the restart, and holds nothing that this primary lacks.
 bool has_synced_since_restart(const TimelineHistory& copy, const TimelineHistory& files) {
   return std::ranges::count(copy.timelines, files.timelines.back().name, &timelines::Timeline::name) != 0;
 }
@@ -66,7 +66,7 @@ bool Recovery::beats_files(const Node& replica, const TimelineHistory& files) co
 bool Recovery::owes_answer(const Node& replica, Instant deadline) const {
   const bool has_read_marks = replica.told.is_loading && replica.told.copy.is_known();
   if (replica.generation_heard || has_read_marks || replica.is_redis()) return false;
-  // A replica's first heartbeat never carries its timeline history, but the second one does. So if the first one has
+  // A replica sends its timeline history in its second heartbeat, never in its first. So if the first heartbeat has
   // just arrived, wait for the second, even past the deadline.
   const bool is_about_to_answer = replica.version.knows_histories() && replica.told_at == Instant() &&
                                   now() - failures_->heard_at(replica) < config_.node_timeout;
@@ -113,7 +113,8 @@ void Recovery::review() {
     } else if (!beats_files(*replica, files->history)) {
       waits |= owes_answer(*replica, deadline);
     } else if (replica->told.is_loading) {
-      // Wait until the replica has loaded, as long as it stays alive. Until then it may report more than it really has.
+      // A replica that is still loading can report more writes than it has. Wait for the load to end, unless the
+      // replica falls silent.
       waits |= now() - failures_->heard_at(*replica) < config_.node_timeout;
     } else {
       step_->log(LogLevel::kWarning, fmt::format("FilesOutdated: replica {} has writes that the files of this primary "
@@ -126,9 +127,9 @@ void Recovery::review() {
   if (waits) step_->wake_at(deadline);
 }
 
-// Called when this node started as a replica, but a peer says that it was elected primary. A node saves its election
-// before it tells any peer, so this node's files must predate the election. It becomes a primary again and marks its
-// copy as outdated, so that its best replica takes over.
+// Called when this node started as a replica, but a peer lists it as a primary. A node saves an election win before it
+// tells any peer, so this node's files must predate the win. This node becomes a primary again, marks its copy as
+// outdated, and waits for its best replica to take over.
 void Recovery::resume_forgotten_role(const bus::UpdateBody& told) {
   if (!copy_->is_loaded() || copy_->replication().full_sync || told.slots == nullptr || told.slots->empty()) return;
   if (slots_->has_newer_owner(*told.slots, told.config_epoch)) return;
@@ -159,8 +160,8 @@ void Recovery::resume_forgotten_slots(const bus::UpdateBody& told) {
   slots_->resume(told);
   copy_->note_outdated(told.config_epoch);
   if (copy_->is_loaded() && !is_awaiting_takeover()) {
-    // Compare the replicas with the history as it was loaded. Since then, this node may have logged writes of its own,
-    // by deleting the keys of slots that it lost.
+    // Compare the replicas with the history that this node loaded. The current history can be longer, and hide that a
+    // replica is ahead: this node logs writes of its own when it deletes the keys of lost slots.
     await_better_copy(complete_files() != nullptr ? complete_files()->history : copy_->history());
   }
   gossip_->broadcast_pong();

@@ -10,7 +10,7 @@
 // Saved:     Nothing. The `LocalCopy` class saves that the data was lost, so the primary waits again after a restart.
 // Waits:     AskingReplicas lasts up to a node timeout, or longer while a live replica loads or is about to answer.
 //            AwaitingTakeover ends after ten node timeouts, or after one if the copy is outdated and no replica is
-//            known. An administrator can always end it by accepting the loss. It has no limit in any of these cases:
+//            known. An administrator can always end the wait by accepting the loss. The wait has no limit if:
 //            - An in-sync replica may have the data, or no majority has confirmed the in-sync set.
 //            - The copy is outdated, and a node of the shard is silent or cannot be asked.
 //            - The primary has no usable files, and a Guccho replica may have the data.
@@ -30,7 +30,7 @@ class Recovery : Context {
 
   bool is_awaiting_takeover() const { return std::holds_alternative<AwaitingTakeover>(state_); }
   bool is_asking_replicas() const { return std::holds_alternative<AskingReplicas>(state_); }
-  // Returns true if this node is a primary, and knows that its copy is the one to serve.
+  // Returns true if this node is a primary that has loaded its data and has decided to serve it.
   bool has_settled_data() const;
   bool has_outdated_complete_files() const;
   void describe(bus::GenerationInfo& info) const;
@@ -39,7 +39,7 @@ class Recovery : Context {
   void on_loaded(const DatasetLoaded& e);
   void tick();
   void on_generation(const Node& sender);
-  // Called on a replica for each heartbeat of its primary, which may ask the replica to take over.
+  // Called on a replica for each heartbeat from its primary. The heartbeat can ask the replica to take over.
   void on_generation_of_primary();
   Answer handle(const request::AcceptLoss&);
   void on_demotion(const Node& new_primary);
@@ -86,7 +86,7 @@ class Recovery : Context {
     // True if a replica may have the data, but cannot take over yet: it is unreachable or still loading, for example.
     bool some_unavailable = false;
     bool forbids_timeout = false;
-    // True if some replica's data is unrelated to the shard's: it began on a different timeline.
+    // True if some replica's data is unrelated to the shard's data: the two began on different timelines.
     bool some_foreign = false;
   };
 

@@ -91,14 +91,14 @@ void Recovery::ask_to_take_over(AwaitingTakeover& wait, const Node& candidate) {
   gossip_->ping_replicas();
 }
 
-// Asks the best in-sync replica to take over, and returns true while the primary must keep waiting. The wait has no
+// Asks the best in-sync replica to take over, and returns true while this primary must keep waiting. The wait has no
 // limit, since only an in-sync replica has every acknowledged write. Returns false if the shard has no in-sync set, or
-// if each in-sync replica has lost its copy or was forgotten.
+// if every replica in the set has lost its copy or has been removed from the cluster.
 bool Recovery::wait_for_in_sync_replicas(AwaitingTakeover& wait) {
   const InSyncSets& sets = acceptor_->in_sync_sets();
   if (sets.binding(self_->id) == nullptr) {
-    // If this node has lost its state file, it may have had an in-sync set that it no longer knows. To find out, it
-    // proposes an empty set. The voters' answers then include the real one.
+    // If this node has lost its state file, it cannot tell whether it had an in-sync set. To find out, it proposes an
+    // empty set. A voter that has stored the lost set returns that set in its answer.
     const bool may_have_lost_set =
         voters_->has_forgotten() && config_.acknowledge_replica && sets.of(self_->id) == nullptr;
     if (may_have_lost_set) acceptor_->void_in_sync_sets_of(self_->id, ConfigEpoch());
@@ -113,16 +113,16 @@ bool Recovery::wait_for_in_sync_replicas(AwaitingTakeover& wait) {
     const bool is_ready = n->generation_heard && !n->told.is_loading && n->primary == self_;
     if (is_ready && links_->is_open(*n) && !n->failed() && is_better(*n, best)) best = n;
   }
-  // Even if no replica in the set has the data, keep waiting until a majority of the voters has confirmed the set. They
-  // may know a newer set, which lists other replicas.
+  // Even if no listed replica has the data, keep waiting until a majority of the voters has confirmed the set. A voter
+  // could know a newer set that lists other replicas.
   wait.has_no_in_sync_replica = !some_may_hold_data && (in_sync_->is_confirmed() || !self_->owns_slots());
   if (best != nullptr && (wait.candidate.is_null() || now() - wait.asked_at >= kAskCandidateAgain))
     ask_to_take_over(wait, *best);
   return !wait.has_no_in_sync_replica;
 }
 
-// Asks the replica with the best copy to take over, once the silent nodes have had time to report a better one. They
-// get much more time if the best copy so far was loaded from files.
+// Asks the replica with the best copy to take over, once the silent nodes have had time to report a better copy. The
+// wait is much longer if the best copy so far was loaded from files, since such a copy may lack the last writes.
 void Recovery::ask_best_holder(AwaitingTakeover& wait, const Holders& holders) {
   if (!wait.first_holder_at) wait.first_holder_at = now();
   const Millis for_others = holders.silent_replica_is_up ? std::max(kHearOthers, config_.node_timeout) : kHearOthers;
@@ -138,7 +138,8 @@ void Recovery::tick() {
   auto* wait = std::get_if<AwaitingTakeover>(&state_);
   if (wait == nullptr) return;
   if (incarnations_->is_duplicate()) {
-    // Another process runs with this node's ID, and the replicas report to that one. So restart the wait.
+    // Another process runs with this node's ID and receives the replicas' reports. Their silence here proves nothing,
+    // so restart the wait.
     wait->since = now();
     return;
   }
@@ -147,15 +148,16 @@ void Recovery::tick() {
   if (holders.best != nullptr) return ask_best_holder(*wait, holders);
   // If our copy is known to be outdated, wait for the shard's other nodes without a limit.
   if (copy_->is_outdated() && (holders.silent_in_shard || holders.some_unavailable)) return;
-  // All nodes have answered and no replica has more, so serve. A replica refuses to sync from a primary that has lost
-  // data, unless the loss is marked as accepted. So set that mark if a sync may overwrite a replica's data. That can
-  // happen if this primary serves old files, or if some replica's data is unrelated to the shard's.
+  // All nodes have answered and no replica has more data, so serve. Replicas refuse to sync from a primary that has
+  // lost data, unless the loss is marked as accepted. Set the mark if replicas may have data that the sync must
+  // overwrite: this primary serves old files, or some replica's data is unrelated to the shard's data.
   if (!holders.some_silent && !holders.some_unavailable) {
     return serve_own_data(wait->files ? "No replica holds more than the files of this primary: it serves them."
                                       : "No replica holds the data that this primary lost: it serves what it has.",
                           wait->files || holders.some_foreign);
   }
-  // If our copy is outdated and we know of no replica, wait only one node timeout. A replica would contact us by then.
+  // If our copy is outdated and we know of no replica, wait only one node timeout. That is long enough for a replica
+  // that our old files do not list to contact us.
   const int timeouts = copy_->is_outdated() && self_->replicas.empty() ? 1 : kBoundedWait;
   if (now() - wait->since > config_.node_timeout * timeouts && (wait->files || !holders.forbids_timeout)) {
     serve_own_data("No replica took over in time: this primary serves the data that it has.", true);
@@ -165,8 +167,8 @@ void Recovery::tick() {
 void Recovery::on_generation(const Node& sender) {
   const auto* wait = std::get_if<AwaitingTakeover>(&state_);
   if (wait == nullptr) return;
-  // A primary normally becomes the winner's replica when it loses its slots to the winner. A primary without slots has
-  // none to lose, so it follows the winner as soon as a heartbeat shows who won.
+  // A primary normally follows its elected replica on losing its slots to that replica. A primary without slots has
+  // none to lose, so it follows as soon as a heartbeat shows that the replica was elected.
   const bool was_elected =
       wait->candidate == sender.id || (sender.shard_id == self_->shard_id && sender.config_epoch > self_->config_epoch);
   if (sender.is_primary() && !self_->owns_slots() && was_elected)
