@@ -10,16 +10,16 @@ namespace {
 // As in Redis, a heartbeat names a tenth of the nodes, and at least three.
 constexpr size_t kMinEntries = 3;
 constexpr size_t kEntryShare = 10;
-// A *question* is a gossip entry about an unreachable node. The receiver replies in its PONG with what it knows of that
-// node. This constant limits the questions that add_suspects() and add_questions() each add to a heartbeat.
+// A *question* is a gossip entry about an unreachable node. The receiver answers in its PONG with its own entry for
+// that node. add_suspects() and add_questions() each add at most this many questions to a heartbeat.
 constexpr size_t kMaxQuestions = 16;
 
 }  // namespace
 
 bool Gossip::is_worth_an_entry(const Node& node) const {
   if (!node.is_peer()) return false;
-  // We clear a node's address when another node answers there. Gossip about a node without an address only if it is a
-  // slot owner marked FAIL. A peer that has missed the FAIL message still needs our failure report about it.
+  // A node has no address if another node has answered in its place. Gossip about it only if it owns slots and is
+  // marked FAIL: a peer that has missed the FAIL message needs our failure report to mark the node FAIL too.
   if (node.has(bus::kFlagNoAddr)) return node.failed() && node.owns_slots();
   return links_->has_link(node) || node.owns_slots();
 }
@@ -40,9 +40,11 @@ void Gossip::add_entry(const Node& node, Entries& entries) {
                      .plain_port = node.address.other_port});
 }
 
-// Adds the nodes that this node suspects. On the flat bus, a receiver gets the suspects in its own shard. A receiver
-// that is a judge (a node whose suspicion counts) gets more. If this node is a judge too, it sends all suspects. If
-// not, it adds the suspects in this node's shard and up to kMaxQuestions others.
+// Adds the nodes that this node suspects. On the mesh, every receiver gets all of them. On the flat bus, the choice
+// depends on who is a judge (a node whose suspicion counts):
+// - To a non-judge: only the suspects in the receiver's shard.
+// - From a judge to a judge: all suspects.
+// - From a non-judge to a judge: the suspects in the shards of both nodes, and up to kMaxQuestions others.
 void Gossip::add_suspects(const Node* to, Entries& entries) {
   if (failures_->suspects() == 0) return;
   size_t questions = 0;
@@ -70,7 +72,8 @@ Gossip::Entries Gossip::choose_entries(const Node* to) {
   return entries;
 }
 
-// Adds a few slot owners to a MEET. If the receiver knows one of them, it can tell that we belong to the same cluster.
+// Adds a few slot owners to a MEET. A receiver that knows one of them can tell that this node is from the receiver's
+// own cluster, and so does not refuse the MEET as coming from a rival cluster.
 void Gossip::add_slot_owners(Entries& entries) {
   const size_t limit = entries.size() + kMinEntries;
   for (const Node* n : *nodes_) {
@@ -78,16 +81,17 @@ void Gossip::add_slot_owners(Entries& entries) {
   }
 }
 
-// Answers a PING that calls some nodes unreachable, by adding our own entry for each of them. If we cannot reach the
-// node either, the entry is our failure report. Otherwise it gives the address at which we reach the node.
+// Adds our own entry for each node that the PING calls unreachable. If we cannot reach that node either, our entry is a
+// failure report. If we can, our entry tells the PING's sender an address that works.
 void Gossip::add_answers(const bus::PingBody& ping, Entries& entries) {
   for (const bus::Gossip& entry : ping.gossip) {
     if (const Node* n = (entry.flags & kUnreachable) != 0 ? nodes_->find(entry.id) : nullptr) add_entry(*n, entries);
   }
 }
 
-// Adds some FAIL nodes to a PING, so that the receiver replies with the addresses that it has for them. Such a node
-// might be running again at a new address. If our address has changed too, that node cannot contact us.
+// Adds some FAIL nodes to a PING, so that the receiver replies with the addresses that it has for them. A FAIL node
+// might be running again at a new address. Normally that node would contact us, but it cannot if our address has
+// changed too. Only a third node can then bring the two together.
 void Gossip::add_questions(Entries& entries) {
   if (!is_flat_) return;
   const size_t limit = entries.size() + kMaxQuestions;

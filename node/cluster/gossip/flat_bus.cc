@@ -37,13 +37,13 @@ class Digest {
   uint64_t value_ = 0xcbf29ce484222325ULL;
 };
 
-// Hashes the node's role and related facts, which all peers should agree on. For a FAIL node, hashes only the ID. That
-// node is down, so a peer that has missed its facts could not ask for them, and the digests would keep differing.
+// Hashes the node's role and related facts, which all peers should agree on. For a FAIL node, hashes only the ID. A
+// peer that has missed news of a FAIL node cannot ask that node, so the peer's digest would otherwise keep differing.
 Digest digest_of_state(const Node& node, ReplOffset offset) {
   Digest digest(node);
   if (node.failed()) return digest;
   if (node.is_primary()) return digest.add(node.config_epoch.value).add(node.slot_count);
-  // Include whether the offset is zero, because CLUSTER SLOTS omits replicas with a zero offset.
+  // CLUSTER SLOTS omits a replica whose offset is zero, so all nodes must learn when the offset stops being zero.
   return digest.add(node.primary != nullptr ? node.primary->id.view() : "").add(offset.value != 0 ? 1 : 0);
 }
 
@@ -59,8 +59,8 @@ bool Gossip::is_near(const Node& peer) const {
 
 bool Gossip::must_watch(const Node& peer) const {
   if (!is_flat_ || !is_quiet_ || is_near(peer)) return true;
-  // Watch a peer that is unreachable, or that might not know this node yet. A peer that has sent us no digests might
-  // not know us, since a node sends digests to each peer that it knows.
+  // Watch a peer that is unreachable, or that might not know this node yet. A node sends digests to every peer that it
+  // knows, so missing digests suggest that the peer does not know us.
   if (!peers_[peer].digests || membership_->may_not_know_us(peer) || peer.has(kUnreachable)) return true;
   return peer.is_primary() && self_->is_primary() && peer.config_epoch == self_->config_epoch;
 }
@@ -69,15 +69,16 @@ void Gossip::update_watch(const Node& peer) {
   if (!std::exchange(peers_[peer].is_watched, must_watch(peer)) && is_watched(peer)) failures_->note_watched(peer);
 }
 
-// Returns when the next PING to the peer is due: normally half a timeout after its last answer. On the flat bus, a
-// voter and a non-voter of different shards exchange fewer PINGs. Any message from the peer carries its news, and so
-// postpones our PING. Each side still pings at least every two timeouts, to test its own link.
+// Returns the time of the next PING to the peer: normally half a timeout after the peer's last answer. On the flat bus,
+// a voter and a non-voter of different shards share one exchange. A PING from the peer tells us as much as an answer
+// would, so any message from the peer postpones our PING. Each side still pings at least every two timeouts, to test
+// its own outbound link.
 Instant Gossip::ping_due_after(const Node& peer, Instant answered_at) const {
   const Millis half = failures_->timeout_for(peer) / 2;
   const bool shares_exchange = is_flat_ && is_quiet_ && !peer.has(kUnreachable) &&
                                voters_->is_voter(*self_) != voters_->is_voter(peer) && !are_of_one_shard(*self_, peer);
   if (!shares_exchange) return answered_at + half;
-  // The non-voter pings a little earlier than the voter would, so that the two do not ping each other at once.
+  // The non-voter pings a little earlier than the voter would, so that their PINGs do not cross.
   const Millis silence = voters_->is_voter(peer) ? half * 4 / 5 : half;
   return std::min(std::max(answered_at, failures_->heard_at(peer)) + silence, answered_at + 2 * failures_->timeout());
 }
@@ -89,7 +90,7 @@ uint64_t Gossip::hash_of_own_facts() const {
   return digest.add(self.client.ipv4).add(self.client.ipv6).add(self.client.port).add(self.client.tls_port).value();
 }
 
-// Each digest is a sum over the nodes, so their order does not matter.
+// Each digest is a sum of per-node hashes, so two peers get the same digest even if they order the nodes differently.
 void Gossip::update_digests() {
   digests_ = {.state = voters_->list_digest() + static_cast<uint32_t>(voters_->list().version)};
   bool has_older = false;
@@ -105,14 +106,14 @@ void Gossip::update_digests() {
   if (was_flat && (!is_flat_ || step_->changes.urgency() > Urgency::kRefresh)) nodes_->touch_all();
 }
 
-// True if this node is busy with a task that may depend on any peer, such as a slot move. It must then watch all peers,
-// and not only the voters and its own shard.
+// True if this node is busy with a task that might depend on any peer, such as a slot move. This node then watches all
+// peers, and not only the voters and its own shard.
 bool Gossip::has_unusual_work() const {
   const bool lacks_voters = slots_->assigned() == kSlotCount && voters_->no_automatic_failover();
   const bool doubts_voters =
       voters_->is_unsure() || lacks_voters || voters_->yields_to_rival() || !acceptor_->votes().empty();
-  // Look for a slot that its owner has stopped announcing. That happens briefly in every slot move, so a slot counts
-  // only if it has stayed unannounced for a whole timeout.
+  // Look for a slot whose owner has stopped announcing it: we might have missed the news of the next owner. Every slot
+  // move causes a brief gap of this kind, so only a gap of a whole timeout counts.
   const bool misses_owner = slots_->has_unclaimed_for(failures_->timeout());
   return moves_->is_busy() || doubts_voters || !copy_->is_loaded() || recovery_->is_awaiting_takeover() ||
          misses_owner || !leftovers_->spare().empty();
@@ -129,9 +130,9 @@ void Gossip::sweep() {
   }
 }
 
-// Compares our digest of the cluster state with the voter's. If they have differed for too long, we may have missed
-// news, so we ping all unwatched nodes. A short difference is normal: news needs time to reach both nodes and to enter
-// their next views.
+// Compares our digest of the cluster state with the voter's. If the two have differed for too long, we might have
+// missed news, so we ping all unwatched nodes. A brief difference is normal: news takes time to reach both nodes, and
+// each node updates its digest only when it builds its next view.
 void Gossip::compare_state(const Node& voter) {
   Peer& peer = peers_[voter];
   if (!peer.digests || peer.digests->state == digests_.state) return peer.differs_since.reset();
@@ -146,8 +147,9 @@ bool Gossip::has_formed() const {
          std::ranges::all_of(*nodes_, has_role);
 }
 
-// Decides whether a very large cluster is still forming. It gets longer timeouts during that time, because forming
-// overloads it: each node connects to all others and tells them of each change, and all primaries still vote.
+// Decides whether a very large cluster is still forming. While it forms, each node connects to all others and tells
+// them of each change, and all primaries still vote. That load delays answers, so a forming cluster uses longer
+// timeouts to avoid false suspicions.
 void Gossip::review_forming() {
   if (is_very_large() && slots_->assigned() == 0) {
     forming_until_ = now() + kMaxFormingTime;
@@ -171,8 +173,8 @@ void Gossip::on_heartbeat(const Node& sender, const bus::Message& m) {
   if (!is_flat_) return;
   if (told) membership_->on_digests(sender);
   links_->end_pause(sender);
-  // Ping an unwatched peer back when it pings us, unless we have pinged it recently. The peer might be pinging because
-  // it suspects that its link to us is broken. In that case our link to the peer could be broken too.
+  // If an unwatched peer pings us, ping it back, unless we have done so recently. The peer might be testing a link that
+  // it suspects is broken. The same fault could have broken our outbound link, and only our own PING would show that.
   const bool is_untested =
       !failures_->awaited_since(sender) && now() - failures_->last_ping_at(sender) > failures_->timeout();
   if (m.header.type == bus::MessageType::kPing && !is_watched(sender) && is_untested) send_ping(sender);

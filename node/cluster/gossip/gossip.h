@@ -61,9 +61,9 @@ class Gossip : Context {
   using Entries = std::vector<bus::Gossip>;
   struct Peer {
     bool is_watched = true;
-    uint64_t named_in = 0;                 // number of our last heartbeat that named the peer
+    uint64_t named_in = 0;                 // the sequence number of our last heartbeat that named the peer
     std::optional<bus::Digests> digests;   // from the peer's last heartbeat
-    std::optional<Instant> differs_since;  // when a voter's digest began to differ from this node's
+    std::optional<Instant> differs_since;  // the time since which this voter's state digest has differed from ours
   };
 
   bool must_watch(const Node& peer) const;

@@ -24,8 +24,8 @@ bus::Extensions Gossip::extensions_for(const Node* to) const {
   bus::Extensions x;
   if (to == nullptr) return x;
   const Announce& a = config_.announce;
-  // Host names arrive in an extension, so a peer whose host name we know understands extensions. This test works even
-  // right after a restart, because nodes.conf keeps the name.
+  // A peer announces its host name in an extension. So if we know the peer's host name, the peer understands
+  // extensions. Unlike `takes_extensions`, the host name survives a restart of this node, in nodes.conf.
   if ((to->takes_extensions || to->is_guccho() || !to->hostname.empty()) && !a.hostname.empty())
     x.hostname = a.hostname;
   if (to->takes_shard_id || to->is_guccho() || to->version.is_valkey()) {
@@ -83,8 +83,8 @@ void Gossip::send_greeting(LinkId link, bus::MessageType type, const Node* to) {
   send_heartbeat(link, type, to, {});
 }
 
-// Tells `to` that this node is forgetting it. Pub/sub messages then stop passing between the two nodes, and `to` has no
-// other way to learn that.
+// Tells `to` that this node is forgetting it. From now on, pub/sub messages no longer pass between the two nodes.
+// Without this farewell, `to` could not know that its subscribers are missing messages.
 void Gossip::send_farewell(const Node& to) {
   if (!to.is_guccho() || !links_->is_open(to) || to.in_handshake()) return;
   bus::Extensions x = extensions_for(&to);
@@ -130,7 +130,8 @@ void Gossip::ping_at_random() {
                  {std::move(entries), extensions_for(oldest)});
 }
 
-// Returns when the peer gets its next PING. An unanswered PING is repeated, since it may have been lost with its link.
+// Returns the time of the next PING to the peer. An unanswered PING is repeated, since it might have been lost when a
+// link closed.
 Instant Gossip::next_visit(const Node& peer) const {
   if (!links_->is_open(peer)) return Instant::max();
   if (failures_->awaited_since(peer)) return just_after(failures_->last_ping_at(peer) + failures_->timeout() / 2);

@@ -28,7 +28,8 @@ void Incarnations::accept_process(const Node& peer, uint32_t incarnation) {
   nodes_->forget_history(peer);
 }
 
-// Rejects a second process with the sender's ID. Also pings the accepted process, to find out whether it still runs.
+// Rejects the process that sent `e`, because we have accepted another process under the same node ID. Also pings the
+// accepted process, to find out whether that one still runs.
 void Incarnations::reject(const Node& sender, const MessageReceived& e) {
   const bus::Header& h = e.message->header;
   if (!failures_->awaited_since(sender)) gossip_->send_ping(sender);
@@ -39,8 +40,9 @@ void Incarnations::reject(const Node& sender, const MessageReceived& e) {
   links_->send_message(e.link, std::move(rejection));
 }
 
-// True if the process that this node accepts as `peer` still answers. It has stopped answering only if its last answer
-// is old and a PING is overdue. An old answer alone proves nothing, since a large cluster pings each peer rarely.
+// True if the process that this node accepts as `peer` still answers. Once the process has answered on the open link,
+// it counts as silent only if its last answer is old and a PING to it is overdue. An old answer alone proves nothing:
+// in a large cluster, this node might not have pinged the peer for a long time.
 bool Incarnations::still_answers(const Node& peer) const {
   const std::optional<Instant> answered_at = peers_[peer].answered_at;
   if (!links_->is_open(peer) || !answered_at) return false;
@@ -80,14 +82,14 @@ bool Incarnations::admits_process(const Node& sender, const MessageReceived& e) 
     peer.answered_at = now();
     peer.rejected_us_at.reset();
   }
-  // A duplicate process handles only PINGs and PONGs. After two node timeouts as a duplicate, it stops answering PINGs
-  // too, so that any peer that has accepted it switches back to the original process.
+  // While this process is a duplicate, it handles only PINGs and PONGs. After two node timeouts it ignores PINGs too. A
+  // peer that has accepted this process then gets no answers, and so becomes free to accept the original process.
   return !is_duplicate() || h.type == bus::MessageType::kPong ||
          (h.type == bus::MessageType::kPing && !is_lasting_duplicate());
 }
 
-// Marks this process as a duplicate while at least half of the answering peers reject it. No single peer decides, since
-// a peer that has just restarted may accept either process.
+// Marks this process as a duplicate while at least half of the answering peers reject it. One peer's verdict is not
+// reliable: a peer that has just restarted accepts whichever process it hears first.
 void Incarnations::review() {
   if (!has_rejections_) return;
   size_t rejecting = 0;
@@ -111,10 +113,10 @@ void Incarnations::review() {
                          self_->id.view()));
 }
 
-// Detects writes that were lost with a duplicate process. While a primary is frozen, its peers might accept a second
-// process with its ID, which takes writes. If the second process ends and the original resumes, only the peers know of
-// those writes. So this node compares the sender's history with that of the previous process with the same ID, and
-// tells the sender if it lacks any writes.
+// Detects writes that were lost with a duplicate process. A primary freezes, and its peers accept a duplicate in its
+// place. The duplicate takes writes and exits. The primary resumes and knows nothing of those writes, but the peers
+// have seen them in the duplicate's history. So this node compares the sender's history with the history of the
+// previous process under the same ID. If the sender lacks writes, this node tells the sender.
 void Incarnations::compare_with_former_process(const Node& sender) {
   Peer& peer = peers_[sender];
   const bool has_settled_data = sender.told.root.name != TimelineName();
@@ -123,14 +125,15 @@ void Incarnations::compare_with_former_process(const Node& sender) {
   const TimelineHistory former = std::exchange(peer.former_copy, {});
   const TimelineHistory& copy = sender.told.copy;
   if (!sender.owns_slots() || timelines::bytes_only_in(former, copy) == 0) return;
-  // Send nothing if the sender loaded the previous process's data files. The sender then detects any loss itself.
+  // Send nothing if the sender loaded the previous process's data files. That is an ordinary restart, after which the
+  // sender detects lost writes without our help.
   if (std::ranges::count(copy.timelines, former.timelines.back().name, &timelines::Timeline::name) != 0) return;
   links_->send_note(
       sender, {HealthNote::Kind::kDuplicateWrote, sender.id, std::chrono::ceil<Millis>(now() - peer.former_told_at)});
 }
 
-// Called when a peer reports that another process took writes under this node's ID. Records those writes as lost.
-// Several peers report the same process, so only the first report counts.
+// Called when a peer reports that a duplicate took writes under this node's ID. Records those writes as lost. Several
+// peers report the same duplicate, so the reports after the first are ignored.
 void Incarnations::on_duplicate_wrote(const HealthNote& note) {
   const bool ran_beside_it = now() - note.delay > step_->started;
   if (!ran_beside_it || !self_->owns_slots() || copy_->last_loss().at >= step_->wall - note.delay) return;

@@ -1,8 +1,8 @@
 // Ensures that only one process serves under a node ID, for example after a node's directory was copied.
 // docs/internals/timelines.md has the design.
 //
-// An *incarnation* is a random number for one start of a process. A node accepts a peer's new incarnation only when
-// the old one has closed its link or has stopped answering.
+// An *incarnation* is a random number that a process draws when it starts. A node accepts a peer's new incarnation only
+// after the link to the old process has closed, or the old process has stopped answering.
 //
 // States:    This process is Accepted, or it is a Duplicate while at least half of the answering peers reject it.
 // Messages:  Each header carries the sender's incarnation. A PONG may reject the receiver's incarnation.
@@ -24,7 +24,7 @@ class Incarnations : Context {
  public:
   using Context::Context;
 
-  // True if the peers accept another process under this node's ID. This process then serves nothing.
+  // True if the peers reject this process, because another one runs under the same node ID. A duplicate serves nothing.
   bool is_duplicate() const { return std::holds_alternative<Duplicate>(state_); }
 
   // Returns false if the message must be ignored, for example because its sender is a duplicate.
@@ -44,7 +44,7 @@ class Incarnations : Context {
   };
   struct Peer {
     uint32_t incarnation = 0;
-    std::optional<Instant> answered_at;  // when `incarnation` last answered on the current link
+    std::optional<Instant> answered_at;  // the time of the accepted process's last answer on the current link
     std::optional<Instant> rejected_us_at;
     // The history that the peer's previous process last reported as a primary, and the time of that report.
     TimelineHistory former_copy;

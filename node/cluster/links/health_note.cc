@@ -1,4 +1,4 @@
-// A health note's payload is the ID of the node that it is about, a space, and the delay in milliseconds.
+// A health note's payload is the node ID `about`, a space, and the delay in milliseconds.
 #include "node/cluster/links/health_note.h"
 
 #include <fmt/core.h>

@@ -10,7 +10,7 @@ namespace guccho::cluster {
 
 struct HealthNote {
   // These numbers are part of the wire format. Each comment begins with the note's receiver. The *judges* are the nodes
-  // that decide whether a peer has failed, usually the voters.
+  // that decide whether to mark a peer FAIL. They are usually the voters.
   enum class Kind : uint8_t {
     kLateAnswer = 1,      // to judges: the sender has waited `delay` for an answer from `about`
     kNoAnswer = 2,        // to `about`: the sender gets your PINGs, but you do not answer the sender's PINGs
@@ -19,7 +19,7 @@ struct HealthNote {
     kProbePorts = 5,      // to judges: probe the client ports of the sender and of the primary `about`
     kPortClosed = 6,      // to the replica that asked for probes: your client port is open, your primary's is not
     kPortOpen = 7,        // to a primary that asked for a probe of its own port: the port is open
-    kDuplicateWrote = 8,  // to `about`: another process with your ID, last heard `delay` ago, had writes you lack
+    kDuplicateWrote = 8,  // to `about`: a duplicate of you, last heard `delay` ago, had writes that you lack
   };
   Kind kind = Kind::kLateAnswer;
   NodeId about;

@@ -13,8 +13,9 @@ namespace {
 
 constexpr Millis kMinReconnectPause{100};  // as in Redis
 constexpr Millis kMaxReconnectPause{1000};
-// In a large cluster, the longest pause between attempts to connect to a FAIL node is this value times the number of
-// nodes. That limits the total rate of attempts. If Gossip::is_near() is true for the node, the usual maximum applies.
+// In a large cluster, the pause between attempts to connect to a FAIL node can grow to this value times the number of
+// nodes. Every member makes such attempts, so their total rate would otherwise grow with the cluster. A near node
+// (Gossip::is_near()) keeps kMaxReconnectPause as its limit.
 constexpr Millis kPausePerMember{10};
 constexpr Millis kMinHostnamePeriod{1000};
 
@@ -97,7 +98,7 @@ void Links::on_event(const LinkEstablished& e) {
 }
 
 // Returns the pause before the next attempt to connect. On the flat bus, the pause grows while the node is marked FAIL.
-// A long pause does not delay the node's return, since a returning node connects to us.
+// A long pause does not delay the node's return: the node connects to us, and its first heartbeat ends the pause.
 Micros Links::reconnect_pause(const Node& node) const {
   if (!gossip_->is_flat() || !node.failed()) return kMinReconnectPause;
   const Micros longest =
@@ -119,20 +120,21 @@ void Links::on_event(const LinkLost& e) {
   if (node == nullptr) return;
   detach(*node);
   failures_->await_answer(*node);
-  // Reconnect at once after a reset. If the peer's process has died, the refused connection tells us so quickly.
+  // Reconnect at once after a TCP reset. If the peer's process has died, the new connection is refused, and we learn of
+  // the death without waiting for a timeout.
   if (e.reset) open(*node);
 }
 
-// Returns when to try the node's host name instead of its IP. A node that has not answered for the node timeout may
-// have moved.
+// Returns the time at which to connect by the node's host name instead of its IP. A node that has not answered for the
+// node timeout might have a new IP.
 Instant Links::hostname_due_at(const Node& node) const {
   if (node.hostname.empty() || node.in_handshake() || !failures_->awaited_since(node)) return Instant::max();
   const Micros period = std::max(config_.node_timeout, kMinHostnamePeriod);
   return std::max(*failures_->awaited_since(node) + config_.node_timeout, peers_[node].hostname_tried_at + period);
 }
 
-// Returns when the link counts as stuck and is replaced. A peer may be silent only because the link is broken, so we
-// try a new link after half the timeout, before we would suspect the peer.
+// Returns the time at which the link counts as stuck and is replaced. A healthy peer seems silent if the link to it is
+// broken. So we replace the link after half a timeout of silence, which lets the peer answer before we suspect it.
 Instant Links::stuck_at(const Node& node) const {
   if (!has_link(node) || (is_open(node) && !failures_->awaited_since(node))) return Instant::max();
   const Millis timeout = failures_->timeout();

@@ -41,8 +41,8 @@ class Links : Context {
   void reconnect(const Node& node);
   // Cuts a long reconnect pause short, so that the next tick connects. Called when a heartbeat arrives from the node.
   void end_pause(const Node& node);
-  // Called when the peer says that it is waiting for its disk. Resets the link's age, so that the link is not replaced
-  // as stuck: a new link would not bring the answer sooner.
+  // Called when the peer reports that it is waiting for its disk. Resets the link's age, so that maintain() does not
+  // replace the link as stuck. The disk delays the peer's answer, so a new link would not help.
   void renew(const Node& node);
   // Returns an unused link ID. Connections outside the bus, such as port probes, get their IDs here too.
   LinkId reserve() { return LinkId(next_id_++); }
@@ -76,7 +76,7 @@ class Links : Context {
   struct Peer {
     State state = State::kClosed;
     LinkId id;
-    Instant since{};  // when the link entered its state, or was renewed
+    Instant since{};  // the time at which the link entered its state or was last renewed
     bool is_by_hostname = false;
     bool has_light_frames = false;
     Instant connect_after{};

@@ -41,7 +41,7 @@ void Membership::announce_self() {
 }
 
 // Without cluster-announce-ip, takes this node's IP from the local end of the connection, as Redis does. A MEET always
-// sets the IP. A PING sets it only while it is unknown.
+// sets the IP. A PING sets the IP only if this node has none yet.
 void Membership::learn_own_address(const MessageReceived& e) {
   if (!config_.announce.ip.empty() || e.local_ip.empty() || e.local_ip == self_->address.ip) return;
   if (e.message->header.type != bus::MessageType::kMeet && !self_->address.ip.empty()) return;
@@ -57,8 +57,9 @@ void Membership::on_header(const Node& sender, const bus::Header& h) {
   node.takes_extensions |= (h.message_flags & bus::kMessageExtensions) != 0;
   const PeerVersion version = sender_version(h);
   if (std::exchange(node.version, version) != version) step_->changed(Urgency::kTick);
-  // A peer that has just restarted does not know yet that this node runs Guccho. So it leaves the voter fields out of
-  // `h.own`, the Guccho part of the header, and `meant` is false. Keep the previous `own` in that case.
+  // `h.own` is the Guccho part of the header. A peer that has just restarted does not know yet that this node runs
+  // Guccho, so the peer leaves the voter fields empty and sets `meant` to false. Do not let those empty fields
+  // overwrite the values that we have.
   const bus::OwnHeader own = h.own.value_or(bus::OwnHeader());
   if ((own.meant || !h.own) && std::exchange(node.own, own) != own) step_->changed(Urgency::kTick);
   if (std::exchange(node.offset, h.offset) != h.offset) step_->changed(Urgency::kRefresh);
@@ -76,8 +77,8 @@ void Membership::on_names(const Node& sender, const bus::Extensions& x) {
     step_->changed(Urgency::kTick);
   }
   if (x.shard_id) {
-    // When a Valkey peer first tells us its shard ID, send ours at once. A Valkey node that lacks our shard ID would
-    // mistake a failover in our shard for a slot move.
+    // The first time that a Valkey peer sends its shard ID, send ours back at once. Without our shard ID, the peer
+    // would mistake a failover in our shard for a slot move.
     if (!std::exchange(node.takes_shard_id, true) && node.version.is_valkey()) gossip_->send_ping(node);
     if (std::exchange(node.shard_id, *x.shard_id) != *x.shard_id) {
       step_->changed(Urgency::kTick);
@@ -134,8 +135,8 @@ void Membership::learn_address(const Node& node, const bus::Gossip& entry) {
   step_->changed(Urgency::kTick);
 }
 
-// Takes the sender's address from its message. Ignores messages on our own link to the sender, since that link leads to
-// the address that we already know.
+// Updates the sender's address from its message. Ignores a message that arrives on our outbound link, since we opened
+// that link to an address that we already know.
 void Membership::update_address(const Node& sender, const MessageReceived& e) {
   const Address address = address_of_sender(e);
   if (e.link == links_->link_of(sender) || address.bus_port == 0 || address.ip.empty()) return;
@@ -162,7 +163,8 @@ void Membership::on_stranger_at_address(const Node& node, const NodeId& stranger
   nodes_->edit(node).ports_confirmed = false;
   files_->save_later();
   step_->changed(Urgency::kTick);
-  // Also suspect the node, so that it can get the FAIL flag. Until it does, peers gossip its old address as valid.
+  // Also suspect `node`, so that the cluster can mark it FAIL. Otherwise the peers would go on gossiping its old
+  // address as valid.
   failures_->on_evidence_of_death(node, "another node answers at its address");
 }
 

@@ -1,9 +1,9 @@
 // Decides who may join this node. Two nodes that both have data must not form a cluster: the one with the lower epoch
 // would drop its keys.
 //
-// A node that serves alone and has keys protects them in two ways. It takes all slots before its first handshake, and
-// it refuses any node that also has data. Two clusters refuse each other if they have no node in common and each has an
-// owner for the same slot.
+// A node that serves alone protects its keys in two ways: it takes all slots before its first handshake, and it refuses
+// any peer that also has data. Two clusters refuse each other if they have no node in common and each has an owner for
+// the same slot.
 #include <fmt/core.h>
 
 #include "node/cluster/acceptor/acceptor.h"
@@ -21,8 +21,8 @@ bool Membership::is_lone() const {
          acceptor_->current_epoch().value == 0;
 }
 
-// True if this node is stopping and owns no slots. A stopping slot owner still accepts a MEET, since the new node may
-// become the replica that saves its data.
+// True if this node is stopping and owns no slots. A stopping slot owner still accepts a MEET: the sender might become
+// its replica, and so keep the data alive.
 bool Membership::refuses_meets() const {
   return copy_->fitness().stopping && !self_->owns_slots();
 }
@@ -42,13 +42,13 @@ bool Membership::may_refuse() const {
   return has_keys_alone() || uses_databases() || config_.acknowledge_replica || slots_->assigned() != 0;
 }
 
-// Returns an error if the sender of `h` must not join. `after_its_meet` is true if the sender began the contact: we
-// have accepted its MEET and pinged it back, and `h` is its answer.
+// Returns an error if the sender of `h` must not join. `after_its_meet` is true in this case: the sender sent us a
+// MEET, we accepted the MEET and sent a PING back, and `h` is the header of the answer to that PING.
 Status Membership::check_joiner(const bus::Header& h, bool after_its_meet) const {
   const bool has_other_shard = h.primary ? *h.primary != self_->id : h.slots != nullptr && !h.slots->empty();
   const bool knows_owners = h.cluster_ok || h.primary || (h.own && h.own->has_data);
-  // A sender that knows a slot owner normally counts as having data. But if we have answered the sender's MEET, that
-  // owner may be this node: our answer has told the sender of our slots.
+  // A sender that knows a slot owner normally counts as having data. But an empty sender learns of our slots when we
+  // answer its MEET. After that, the owner that the sender knows might just be this node.
   const bool knows_this_node = after_its_meet && slots_->assigned() != 0;
   const bool has_data = has_other_shard || (knows_owners && !knows_this_node);
   if (has_keys_alone() && !copy_->is_loaded())
@@ -113,8 +113,8 @@ void Membership::report_rival_cluster(std::string_view node) {
                          node));
 }
 
-// Called for a PING from an unknown node. If the sender treats this node as a member of its cluster, this node stops
-// serving alone. This node might be a member that has lost its nodes.conf and data. It must not serve empty data.
+// Called for a PING from an unknown node. If the sender lists this node as a member, this node might be one that has
+// lost its nodes.conf and its data. This node then stops serving alone, so that clients do not read an empty database.
 void Membership::on_strangers_ping(const bus::Header& h) {
   if (!is_lone() || (h.own && h.own->in_handshake) || h.sender == last_refused_) return;
   acceptor_->observe_epoch(CurrentEpoch(1));

@@ -41,7 +41,8 @@ void Membership::forget(const Node& node, Micros ban) {
 Answer Membership::handle(const request::Forget& r) {
   using enum Refusal::Kind;
   const Node* node = nodes_->find(r.node);
-  // Succeed if the node is already forgotten. A tool sends FORGET to each node in turn, and gossip can arrive first.
+  // Succeed if the node is already forgotten. A tool sends FORGET to each member in turn, and gossip from the first
+  // member can make us forget the node before the tool reaches us.
   if (node == nullptr && is_banned(r.node)) return "OK";
   if (node == nullptr) return refuse_unknown(r.node);
   if (node == self_) return refuse(kNamesSelf, "ERR I tried hard but I can't forget myself...");
@@ -93,7 +94,8 @@ void Membership::on_forgotten(const Node& sender, const std::vector<bus::Forgott
     const auto ban = std::min(std::chrono::seconds(entry.ttl_s), kForgetBan);
     // Keep a node that we met after the FORGET was issued: the administrator's later MEET overrides the FORGET.
     if (peers_[*node].met_at >= now() - (kForgetBan - ban) - std::chrono::seconds(1)) continue;
-    // Keep a node whose vote is still needed to change the voter list. The next heartbeat lets us try again.
+    // Keep the node if the voter list cannot change without its vote. The sender's next heartbeat repeats the entry,
+    // and we check again then.
     if (voters_->is_vote_needed(*node)) continue;
     forget(*node, ban);
     files_->save_now();

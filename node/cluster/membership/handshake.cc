@@ -1,4 +1,4 @@
-// How two nodes meet. An address can pass to another node, so a handshake checks the ID of the node that answers.
+// How two nodes meet. Another node can take over an address, so a handshake checks the ID of the node that answers.
 #include <fmt/core.h>
 
 #include "node/cluster/failures/failure_detector.h"
@@ -17,8 +17,8 @@ bool Membership::disputes_slots_of(const Node& node) const {
   return handshake != nullptr && handshake->is_disputed;
 }
 
-// True if a handshake with this address is under way. A handshake that expects an ID other than `expected` does not
-// count, because it will fail.
+// True if a handshake that would accept the node `expected` is under way with this address. A handshake that waits for
+// a different ID does not count, since it ends as soon as `expected` answers.
 bool Membership::has_handshake_with(const Address& address, const NodeId& expected) const {
   return std::ranges::any_of(*nodes_, [&](const Node* n) {
     const auto* handshake = std::get_if<Handshake>(&peers_[*n].state);
@@ -49,8 +49,8 @@ Answer Membership::handle(const request::Meet& r) {
   return "OK";
 }
 
-// Sends the first message on a new link. The node's Meet flag stays set until its PONG arrives. So if a MEET was lost
-// with the previous link, this sends it again.
+// Sends the first message on a new link. If a MEET was lost with the previous link, the MEET is sent again, because the
+// node keeps its Meet flag until the handshake completes.
 void Membership::greet(const Node& node) {
   auto* handshake = std::get_if<Handshake>(&peers_[node].state);
   if (handshake != nullptr && handshake->opening != Handshake::Opening::kMeetAtOnce) {
@@ -97,8 +97,8 @@ bool Membership::on_handshake_answer(const Node& node, const MessageReceived& e)
   take_slots_for_keys();  // Repeat the call from begin_handshake(): the data may still have been loading then.
   if (handshake.opening == Handshake::Opening::kAskWhoAnswers && node.has(bus::kFlagMeet)) {
     handshake.opening = Handshake::Opening::kIdentified;
-    // Refuse a peer from a separate cluster that has owners for the same slots. We check this here only if the peer
-    // runs an older release. A newer release does the check itself when it gets our MEET.
+    // Refuse the peer if it belongs to another cluster whose slots overlap ours. Only a peer on an older release needs
+    // this check here. A peer on a newer release makes the same check when it gets our MEET.
     if (!sender_version(h).knows_histories() && is_from_rival_cluster(*e.message)) return give_up();
     handshake.is_disputed = known == nullptr && disputes_slots(h) && !has_node_in_common(*e.message);
     gossip_->send_heartbeat(node, bus::MessageType::kMeet);
@@ -128,8 +128,8 @@ void Membership::complete_handshake(const Node& node, const bus::Header& h) {
   step_->log(LogLevel::kDebug, fmt::format("Handshake with node {} completed.", h.sender.view()));
 }
 
-// Called when a message shows that the peer knows this node. Ignores the message until one handshake timeout after the
-// two met. Before that, the peer's side of the handshake may be unfinished, and the peer could still abandon it.
+// Called when a message shows that the peer lists this node. During the first handshake timeout after the two met, that
+// is no proof: the peer might still be in its own handshake, and remove this node when that handshake expires.
 void Membership::note_mutual(const Node& peer) {
   if (may_not_know_us(peer) && now() - *peers_[peer].met_at >= handshake_timeout()) peers_[peer].state = Mutual{};
 }
@@ -145,8 +145,8 @@ void Membership::on_digests(const Node& sender) {
   note_mutual(sender);
 }
 
-// Repeats the MEET until the peer shows that it lists this node. A peer that has abandoned its side of the handshake
-// would otherwise treat this node as a stranger for ever.
+// Repeats the MEET until the peer shows that it lists this node. The peer might have abandoned its side of the
+// handshake. Without another MEET, the peer would then treat this node as a stranger for ever.
 void Membership::repeat_meet(const Node& node) {
   auto* met = std::get_if<Met>(&peers_[node].state);
   if (met == nullptr || !links_->is_open(node) || failures_->awaited_since(node)) return;

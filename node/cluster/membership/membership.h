@@ -28,7 +28,7 @@ class Membership : Context {
   using Context::Context;
 
   bool is_lone() const;
-  // Returns true if a peer was told to forget this node.
+  // True if some peer has forgotten this node (CLUSTER FORGET) and still bans it.
   bool is_forgotten() const;
   // True if this node has completed its side of the handshake, and has no proof yet that the peer has done the same.
   bool may_not_know_us(const Node& peer) const { return std::holds_alternative<Met>(peers_[peer].state); }
@@ -44,7 +44,7 @@ class Membership : Context {
   // Uses the heartbeat to begin or advance a handshake. Returns false if the other protocols must ignore the heartbeat.
   bool admits_heartbeat(const MessageReceived& e);
   void on_ping(const Node& sender, const MessageReceived& e);
-  // Called when a heartbeat carries digests. They prove that the sender knows us, since it sends none to a stranger.
+  // Called when a heartbeat carries digests. A node sends digests only to nodes that it knows, so the sender knows us.
   void on_digests(const Node& sender);
   void repeat_meet(const Node& node);
   bool has_handshake_expired(const Node& node) const;
@@ -78,13 +78,13 @@ class Membership : Context {
 
  private:
   struct Introduced {};
-  // The peer has a random placeholder ID until its PONG tells the real one.
+  // A handshake is under way. The peer is listed under a random ID until its PONG gives the real ID.
   struct Handshake {
-    // A MEET reveals our cluster to its receiver. So if we might have to refuse the peer, we first send an empty PING
-    // to learn who it is (kAskWhoAnswers).
+    // A MEET makes the peer add this node and reveals our cluster to the peer. So if we might have to refuse the peer,
+    // we first send an empty PING to learn who the peer is (kAskWhoAnswers).
     enum class Opening : uint8_t { kMeetAtOnce, kAskWhoAnswers, kIdentified };
     Opening opening = Opening::kMeetAtOnce;
-    NodeId expected;  // null if any node may answer
+    NodeId expected;  // the ID that the peer must have; null accepts any ID
     Instant since{};
     bool is_disputed = false;
   };
@@ -97,7 +97,7 @@ class Membership : Context {
   struct Peer {
     std::variant<Introduced, Handshake, Met, Mutual> state;
     std::optional<Instant> met_at;
-    Instant forgot_us_until{};  // the peer has forgotten us and bans us until then; its next PING clears this
+    Instant forgot_us_until{};  // the end of the peer's ban on this node; cleared by a PING from the peer
   };
 
   Millis handshake_timeout() const { return std::max(config_.node_timeout, Millis(1000)); }
