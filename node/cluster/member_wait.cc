@@ -7,8 +7,8 @@ namespace guccho::cluster {
 
 bool MemberWait::set(const MemberRule& rule, int64_t head) {
   const bool holds = rule.losses == rule_.losses || head <= released();
-  // Treat a newly awaited replica as if it had received all writes that were already acknowledged to clients. It must
-  // confirm only later ones.
+  // Treat a newly awaited replica as if it had received all writes that were already acknowledged to clients. Only the
+  // replies to later writes wait for this replica.
   std::vector<int64_t> received(rule.awaited.size(), rule_.active ? std::min(released(), head) : -1);
   for (size_t i = 0; i < rule.awaited.size(); ++i) {
     const auto known = std::ranges::find(rule_.awaited, rule.awaited[i]);

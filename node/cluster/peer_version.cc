@@ -13,7 +13,8 @@ namespace {
 
 using Server = PeerVersion::Server;
 
-// Returns an empty release if a number is malformed or above 255. No release is better than a wrong one.
+// Returns an empty release if a number is malformed or above 255. Showing no release number is better than showing a
+// wrong one.
 bus::Release parse_release(std::string_view text) {
   bus::Release release;
   const char* at = text.begin();

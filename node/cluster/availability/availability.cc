@@ -1,5 +1,5 @@
-// A node serves if it has its data, all slots have a working owner, and every possible majority includes a voter that
-// this node reaches.
+// A node serves if it has its data, all slots have a working owner, and it is not cut off from the voters. A node is
+// cut off if the voters that it cannot reach could form a majority.
 #include "node/cluster/availability/availability.h"
 
 #include <fmt/core.h>
@@ -18,15 +18,15 @@ namespace guccho::cluster {
 namespace {
 
 constexpr Millis kWaitAfterStart{2000};  // as in Redis
-// INFO shows no wait shorter than this, since ordinary elections, moves and changes of the in-sync set end sooner.
+// INFO hides shorter waits, since they are normal during an election, a slot move or a change of the in-sync set.
 constexpr Millis kMinShownWait{2000};
 
 }  // namespace
 
 DownReason Availability::judge() {
   const Census& census = voters_->census();
-  // Record when this node was last cut off from the voters, since they might have replaced it during that time. A new
-  // cluster that has no voters yet cannot replace any node.
+  // Record the last time at which this node was cut off: the voters might have replaced this node without its
+  // knowledge. Skip a new cluster without voters, since nobody there can replace a node.
   if (!census.meets_every_majority && census.has_voters) minority_at_ = now();
   if (!copy_->is_loaded()) return DownReason::kLoading;
   if (incarnations_->is_duplicate()) return DownReason::kDuplicate;

@@ -4,10 +4,10 @@
 //            A primary is Confirming after its process was suspended, since it may have been replaced meanwhile.
 // Messages:  Each header says whether the sender serves. A Confirming primary pings the voters.
 // Saved:     Nothing.
-// Waits:     Before it serves, a primary waits to hear whether it was replaced: for 2 s after its start, and for a node
-//            timeout (limited to 0.5 to 5 s) after a partition.
+// Waits:     Before it serves, a primary waits to hear whether it was replaced. It waits 2 s after the process starts.
+//            After a partition it waits time_for_news(): the node timeout, limited to between 0.5 and 5 s.
 //            Confirming lasts until every possible majority includes a voter that has answered since the suspension.
-//            If the suspension was long or a voter has a newer epoch, it lasts at least the wait after a partition.
+//            If the suspension was long or a voter has a newer epoch, Confirming lasts at least time_for_news().
 #pragma once
 
 #include <algorithm>
@@ -31,9 +31,10 @@ class Availability : Context {
   DownReason down_reason() const { return down_reason_; }
   // Returns the last time at which this process served slots.
   std::optional<Instant> served_until() const { return served_until_; }
-  // True if this process began as a slot owner, and has not been a replica since.
+  // True if this process began as a slot owner. The flag is cleared when this node becomes a replica, or when
+  // wait_for_news() finds no other node in the node table.
   bool started_as_primary() const { return started_as_primary_; }
-  // Returns the reason why this shard has not answered for a while, as INFO shows it.
+  // Returns why this shard cannot serve clients, for `shard_waits` in INFO. A short wait is not reported.
   std::optional<std::string_view> shard_wait() const { return shown_wait_; }
   void start() { started_as_primary_ = is_slot_owner(*self_); }
   // A primary normally waits after a partition to hear whether it was replaced. A node that was just elected need not.
@@ -81,7 +82,7 @@ class Availability : Context {
   std::variant<Present, Confirming> presence_;
   PerNode<Peer> peers_;
   StallMeter stalls_;
-  CurrentEpoch epoch_at_last_tick_;  // the current epoch at the last tick that was not late
+  CurrentEpoch epoch_at_last_tick_;  // the current epoch at the last tick before a suspension (see note_tick())
   std::optional<Instant> last_tick_;
 };
 

@@ -1,6 +1,6 @@
 // Tells whether a peer has answered a PING that was sent after a given moment.
 //
-// On one link, PONGs arrive in the order of their PINGs. So it is enough to count the PINGs and the PONGs.
+// On one link, the nth PONG answers the nth PING. So it is enough to count the PINGs and the PONGs.
 #pragma once
 
 #include <algorithm>

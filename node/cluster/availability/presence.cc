@@ -1,7 +1,8 @@
-// While a primary's process is suspended, clients' commands pile up in its sockets, and another node may be elected. So
-// the runtime holds all replies back until the voters have answered a PING that was sent after the suspension.
+// While a primary's process is suspended, clients' commands pile up in its sockets, and a replica may be elected in its
+// place. If the primary then acknowledged those commands, their writes would be lost. So the runtime holds all replies
+// back until the voters have answered a PING that was sent after the suspension.
 //
-// A voter that has elected another node answers with a newer epoch, and tells this node who now owns its slots.
+// A voter that has elected a replica answers with a newer epoch, and tells the primary who now owns the slots.
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/availability/availability.h"
 #include "node/cluster/gossip/gossip.h"
@@ -17,9 +18,9 @@ void Availability::on_pong(const Node& sender, const bus::Header& h) {
   peers_[sender].answered_epoch = h.current_epoch;
 }
 
-// Records the current epoch at each tick that is on time. After a suspension, this node detects an election by
-// comparing the voters' epochs with the recorded one. Its own current epoch is no use for that: a PONG that waited in a
-// socket might already have raised it, without saying who won.
+// Records the current epoch, unless this process has just been suspended. After a suspension, a voter's epoch above the
+// recorded one reveals that an election may have taken place. A comparison with our current epoch could miss the
+// election: a PONG that waited in a socket may already have raised our epoch, without saying who won.
 void Availability::note_tick() {
   const bool is_in_time = now() - std::exchange(last_tick_, now()).value_or(now()) <= config_.node_timeout / 2;
   if (is_in_time && !is_confirming_presence()) epoch_at_last_tick_ = acceptor_->current_epoch();
@@ -59,8 +60,8 @@ void Availability::review_presence() {
     has_newer_epoch |= peers_[*n].answered_epoch > absence->epoch_before;
   }
   if (!voters_->meets_every_majority(answered, steady)) return;
-  // If a voter has a newer epoch or the suspension was long, an election may be running, or its result may still be on
-  // the way. So wait longer.
+  // After a long suspension, or if a voter has a newer epoch, a replica may be about to replace this node or may have
+  // just done so. Wait for that news to arrive.
   const Instant until = absence->since + time_for_news();
   if ((has_newer_epoch || absence->was_long) && now() < until) return step_->wake_at(until);
   confirm_presence();

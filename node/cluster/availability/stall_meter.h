@@ -1,7 +1,7 @@
 // Detects a primary whose process is suspended so often that it cannot serve for most of the time.
 //
-// The meter keeps a debt. Time spent suspended, or fenced (holding replies) afterwards, adds to the debt. Time spent
-// serving reduces it.
+// The meter keeps a debt. The debt grows while the process is suspended, and afterwards while the primary is fenced
+// (holds its replies back). The debt shrinks while the primary serves.
 #pragma once
 
 #include <algorithm>

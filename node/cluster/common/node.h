@@ -21,7 +21,7 @@ struct Address {
 
 struct Node {
   NodeId id;
-  // A later node may reuse the index, but never the serial number.
+  // After a node is removed, a new node may get the same index, but never the same serial number.
   uint32_t index = 0;
   uint64_t serial = 0;
   uint16_t flags = 0;  // bus::NodeFlag
@@ -36,8 +36,8 @@ struct Node {
 
   // --- its shard ---
   NodeId shard_id;
-  // The primary that owned this shard's slots at startup, according to nodes.conf. Its ID identifies the shard until
-  // heartbeats have told us the shard IDs.
+  // The ID of the primary that owned this shard's slots at startup, according to nodes.conf. It stands in for
+  // `shard_id` until heartbeats have told us the shard IDs.
   NodeId primary_at_start;
   const Node* primary = nullptr;      // null for a primary, and for a replica whose primary is unknown
   std::vector<const Node*> replicas;  // ascending by ID

@@ -121,8 +121,8 @@ void NodeTable::rename(const Node& node, const NodeId& id) {
   step_.changes.note_membership();
 }
 
-// Also updates the MigrateTo flag of the old and the new primary. The flag lets replicas of other shards move to a
-// primary that has no working replica left.
+// Also updates the MigrateTo flag of the old and the new primary. If a primary with that flag has no working replica
+// left, a replica of another shard is allowed to move to it.
 void NodeTable::set_primary_of(const Node& replica, const Node* primary) {
   if (replica.primary == primary) return;
   if (replica.primary != nullptr) {
@@ -143,8 +143,8 @@ void NodeTable::set_primary_of(const Node& replica, const Node* primary) {
 void NodeTable::make_primary(const Node& node) {
   if (node.is_primary()) return;
   if (node.primary != nullptr) {
-    // The promoted node and its old primary share a shard. We may know the shard ID of only one of them, if the other
-    // has sent nothing since we started. In that case, copy the ID to the other.
+    // The promoted node and its old primary share a shard. If one of them has sent nothing since this process started,
+    // its shard ID may be unknown. Then copy the ID from the other.
     if (node.shard_id.is_null()) set_shard_id(node, node.primary->shard_id);
     if (node.primary->shard_id.is_null()) set_shard_id(*node.primary, node.shard_id);
     set_primary_of(node, nullptr);

@@ -39,8 +39,8 @@ class ViewChanges {
   bool has_membership() const { return membership_; }
   const SlotSet& slots() const { return slots_; }
 
-  // Returns a counter that grows with each change of urgency kTick or higher. The `Voters` class uses it to notice that
-  // its cached counts of the nodes are out of date.
+  // Returns a counter that grows with each change of urgency kTick or higher. The `Voters` class caches counts of the
+  // nodes, and recounts when this counter has changed.
   uint64_t version() const { return version_; }
   void view_built() {
     topology_ = membership_ = false;

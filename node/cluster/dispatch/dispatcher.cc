@@ -69,8 +69,8 @@ void Dispatcher::reconfigure(Config& config, const Config& next) {
   nodes_->touch_all();
   membership_->announce_self();
   if (!has_moved) return;
-  // This node's address has changed. Ping all peers now, since they learn the new address only from a PING. Otherwise
-  // they could probe the old client port, find it closed, and have this node replaced as primary.
+  // This node's address has changed. Ping all peers now, since they learn the new address only from a PING. Otherwise a
+  // peer could probe the old client port, find the port closed, and cause a failover although this node is healthy.
   for (const Node* n : *nodes_) {
     if (n->is_peer()) gossip_->push_news(*n);
   }
@@ -144,8 +144,8 @@ void Dispatcher::on_event(const ReplicationStatus& e) {
   manual_failover_->on_event(e);
 }
 
-// If this replica is a candidate, dropping its data cancels the election. Votes that are still in transit must not
-// count, because the voters gave them while this replica had the data.
+// A replica that drops its data cancels its election. Votes that are still in transit must not count: they were given
+// while the replica had the data, and would now promote an empty node.
 void Dispatcher::on_event(const DataDropped& e) {
   if (self_->is_primary()) return;
   copy_->on_event(e);

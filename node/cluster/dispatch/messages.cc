@@ -63,12 +63,12 @@ void Dispatcher::on_heartbeat(const MessageReceived& e) {
   const Node* sender = find_peer(h.sender);
   const bool is_first_answer = sender != nullptr && !failures_->has_answered(*sender) && h.type == kPong;
   if (sender != nullptr) on_heartbeat_of_peer(*sender, e);
-  // Accept gossip from an unknown node only in a MEET, since an administrator ordered that MEET. The call above has
-  // already applied the sender's list of forgotten nodes, so the gossip cannot add one of those back.
+  // Accept gossip from an unknown node only in a MEET, since an administrator ordered that MEET. For a known sender,
+  // on_heartbeat_of_peer() has already applied the list of forgotten nodes, so the gossip cannot add one of them back.
   if (sender != nullptr || h.type == kMeet) on_entries(sender, body.gossip);
   if (sender != nullptr) gossip_->on_heartbeat(*sender, *e.message);
-  // After our primary's first answer, ping it again at once, because our first PING lacked our timeline history. If the
-  // primary has restarted, it must know that history before we sync from it.
+  // Our first PING lacked our timeline history, since we did not know yet whether the primary can read one. So ping
+  // again at once. A restarted primary needs the history to see whether we have writes that its files lack.
   if (is_first_answer && sender == self_->primary && sender->version.knows_histories()) gossip_->send_ping(*sender);
   if (h.type == kPong) return;
   if (sender != nullptr || h.type == kMeet) return gossip_->send_pong(e.link, sender, body);
@@ -92,8 +92,8 @@ void Dispatcher::on_heartbeat_of_peer(const Node& sender, const MessageReceived&
   if (is_current) {
     roles_->on_heartbeat(sender, h);
     slots_->on_heartbeat(sender, h);
-    // If the sender is not a candidate now, its elections up to this epoch are over, so stop tracking the votes for it.
-    // If the sender won one of them, we already know: the calls above have just applied the slots that it announces.
+    // The sender is not standing for election, so its elections up to this epoch are over. Stop tracking the votes for
+    // the sender. No victory is missed that way: the calls above have just applied the slots that the sender announces.
     if (!h.own || !h.own->stands) {
       acceptor_->close_votes(sender.id, h.current_epoch);
       moves_->close_votes(sender.id, h.current_epoch);
@@ -167,8 +167,8 @@ void Dispatcher::on_body(const Node& sender, const bus::Message& m) {
   }
 }
 
-// Each claim message carries the slot owners, claims and votes that its sender knows (the *ledger*). Applies those
-// first, so that the message itself is handled with that knowledge.
+// Each claim message carries a *ledger*: the slot owners, claims and votes that the sender knows. This function learns
+// from the ledger first, so that it does not handle the rest of the message with outdated knowledge.
 void Dispatcher::on_claim_message(const Node& sender, const bus::Message& m) {
   using enum bus::ClaimBody::Step;
   const auto& body = std::get<bus::ClaimBody>(m.body);

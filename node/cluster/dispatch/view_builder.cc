@@ -115,8 +115,8 @@ void ViewBuilder::publish_if_due(bool is_tick) {
   if (!is_due) return;
   build();
   step_->changes.view_published();
-  // Publish the view before the other queued effects. If the view takes a role or a slot from this node, workers must
-  // see that before any message announces it.
+  // Publish the view before the other queued effects. If this node has lost a role or a slot, the workers must know
+  // before any peer does. Otherwise they could still accept writes after another node has taken over.
   step_->promises.insert(step_->promises.begin(), PublishView{step_->view});
 }
 

@@ -1,8 +1,8 @@
 // Keeps track of each peer's messages and answers.
 //
-// The first node to notice that a primary's answer is late tells the judges (the nodes whose suspicions count). They
-// all ping the primary at once, so their timeouts expire together. A peer that sends messages but answers no PING is
-// suspected too.
+// An answer is *late* if a PING has gone unanswered for a small part of the node timeout. The first node to notice that
+// a primary's answer is late tells the judges (the nodes whose suspicions count). The judges all ping the primary at
+// once, so their timeouts expire together. A peer that sends messages but answers no PING is suspected too.
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/links/links.h"
@@ -32,37 +32,38 @@ void FailureDetector::note_ping(const Node& peer) {
   await_answer(peer);
 }
 
-// Called when a link opens. Cancels the wait for the peer's answer, so that the first PING gets a full timeout. The
-// exception is a wait that began before this attempt to connect: that wait goes on.
+// Called when a link opens. If the wait for the peer's answer began with this attempt to connect, cancels the wait, so
+// that the first PING gets a full timeout. An older wait goes on, since an open link is not yet an answer.
 void FailureDetector::on_link_open(const Node& peer, Instant attempt_began) {
   if (awaited_since(peer) >= attempt_began) peers_[peer].awaited_since.reset();
 }
 
-// Called when this node resumes its regular PINGs to the peer. If the peer has served as a primary, assume that it did
-// so until now. We were not watching, so we cannot rule that out.
+// Called when this node resumes its regular PINGs to the peer. If we have ever heard that the peer serves as a primary,
+// assume that it served until now. While we did not ping the peer, it may have served without our hearing of it.
 void FailureDetector::note_watched(const Node& peer) {
   if (served_at(peer)) peers_[peer].served_at = now();
 }
 
 void FailureDetector::note_serving(const Node& primary) {
   Peer& peer = peers_[primary];
-  // After a long silence, do not take the first burst of messages as proof that the primary serves. A healed network
-  // delivers old messages, even from a dead sender. A live primary soon sends more.
+  // After a long silence, do not take the first burst of messages as proof that the primary serves. When a partition
+  // heals, the network delivers old messages, even if the primary has died since. A live primary soon sends more.
   if (peer.heard_at != Instant{} && now() - peer.heard_at > 2 * config_.node_timeout) {
     peer.stale_until = now() + kStaleBurst;
-    // If we never heard this primary serve, it was elected during the silence. Assume the earliest possible time.
+    // If we never heard this primary serve, it was elected during the silence. Assume that it last served when the
+    // silence began.
     if (!peer.served_at) peer.served_at = peer.heard_at;
   }
   if (now() < peer.stale_until) return;
-  // If this process has just resumed from a suspension, the message may have waited in the socket all that time. So
-  // assume that it arrived when the suspension began.
+  // If this process has just resumed, the message may have waited in the socket throughout the suspension. So date the
+  // message to the start of the suspension.
   peer.served_at = has_just_resumed() ? suspended_at_ : now();
 }
 
 bool FailureDetector::has_served_within(const Node& primary, const Node& replica, Micros time) const {
   if (served_at(primary)) return now() - *served_at(primary) < time;
-  // Since this process started, the primary has not said that it serves. If nodes.conf flagged the replica as FAIL, the
-  // primary might have served without that replica. Assume that it did so until this process started.
+  // Since this process started, the primary has not said that it serves. But if nodes.conf flagged the replica as FAIL,
+  // the primary might have served without the replica. Then assume that the primary served until this process started.
   return peers_[replica].failed_before_start && now() - *step_->started < time;
 }
 
@@ -102,7 +103,8 @@ void FailureDetector::on_sign_of_life(const Node& sender) {
 }
 
 // Called when this node or another has waited `delay` for an answer. Pings the peer, unless a PING is already
-// unanswered. Backdates our own wait by up to `delay`, but the timeout never starts before the peer's last message.
+// unanswered. Then backdates our wait for the peer by up to `delay`, so that our timeout expires sooner. The peer's
+// silence still counts from its last message at the earliest (see silent_since()).
 void FailureDetector::ask_now(const Node& peer, Micros delay) {
   if (!peer.is_peer() || !links_->is_open(peer)) return;
   if (!awaited_since(peer)) gossip_->send_ping(peer);
@@ -124,8 +126,8 @@ void FailureDetector::spread_late_answer(const Node& peer) {
   const auto delay = std::chrono::floor<Millis>(now() - silent_since(peer));
   const bool is_of_shard = are_of_one_shard(*self_, peer);
   const bool tells = is_slot_owner(peer) && spreads_news_of(peer);
-  // If this node owns slots, it also pings all judges. The answer might be late because this node itself is cut off. In
-  // that case this node must notice the partition as early as the voters do.
+  // If this node owns slots, it also pings all judges. The answer might be late because this node itself is cut off.
+  // The PINGs start its timeouts now, so it stops serving by the time that the voters can replace it.
   const bool asks = is_slot_owner(*self_) && (!gossip_->is_flat() || voters_->is_voter(peer) || is_of_shard);
   for (const Node* judge : *nodes_) {
     if (judge == &peer || !voters_->is_judge(*judge)) continue;
@@ -152,7 +154,8 @@ void FailureDetector::on_other_message(const Node& sender, LinkId link) {
 }
 
 // Handles a peer that sends messages but does not answer our PINGs. After one timeout we warn the peer, and after two
-// we suspect it. If the peer is a primary, the warning gives it time to stop serving before it can be replaced.
+// we suspect it. A primary that is warned thus has one timeout to stop serving before our suspicion helps to replace
+// it.
 void FailureDetector::check_only_sends(const Node& sender, LinkId link) {
   Peer& peer = peers_[sender];
   const bool has_paused = now() - std::exchange(peer.asked_us_at, now()) > timeout();
@@ -177,7 +180,7 @@ void FailureDetector::visit(const Node& peer) {
 Instant FailureDetector::plan_next_visit(const Node& peer) {
   Instant at = answer_late_at(peer);
   if (timeout() != config_.node_timeout)
-    at = std::min<Instant>(at, now() + config_.node_timeout / 2);  // The timeout may shrink again, so visit soon.
+    at = std::min<Instant>(at, now() + config_.node_timeout / 2);  // The extended timeout may shrink, so visit soon.
   if (!awaited_since(peer) || is_openly_suspected(peer) || peer.has(bus::kFlagFail | bus::kFlagHandshake)) return at;
   const Instant timeout_at = just_after(silent_since(peer) + timeout_for(peer));
   if (now() < timeout_at - kTickPeriod) return std::min<Instant>(at, timeout_at - kTickPeriod);

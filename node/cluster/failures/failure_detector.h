@@ -4,8 +4,8 @@
 //            A peer is Failed once this node and a majority of the judges suspect it, or once a FAIL message says so.
 // Messages:  gossip entries carry suspicions. FAIL says that the judges agree. Health notes report late answers.
 // Saved:     the FAIL flag, in nodes.conf.
-// Waits:     a peer's answer ends a suspicion. An answer also ends FAIL, but a slot owner stays Failed for at least
-//            two node timeouts.
+// Waits:     a peer that answers a PING is Trusted again. But a slot owner stays Failed for at least two node timeouts,
+//            so that an election can finish.
 #pragma once
 
 #include <algorithm>
@@ -31,7 +31,7 @@ class FailureDetector : Context {
   Instant heard_inbound_at(const Node& peer) const { return peers_[peer].heard_inbound_at; }
   // Returns the time of the oldest unanswered PING or attempt to connect.
   std::optional<Instant> awaited_since(const Node& peer) const { return peers_[peer].awaited_since; }
-  // Returns when the peer's current silence began. Requires that awaited_since(peer) has a value.
+  // Returns the time at which the peer's current silence began. Requires that awaited_since(peer) has a value.
   Instant silent_since(const Node& peer) const { return std::max(*awaited_since(peer), heard_at(peer)); }
   Instant last_ping_at(const Node& peer) const { return peers_[peer].last_ping_at; }
   // Returns the time of the peer's last PONG, whether to this node or (according to gossip) to another.
@@ -40,14 +40,14 @@ class FailureDetector : Context {
   bool has_answered(const Node& peer) const { return peers_[peer].has_answered; }
   // True if the peer has warned us that we do not answer its PINGs. Such a peer might vote to replace us.
   bool lacks_our_answer(const Node& peer) const { return peers_[peer].lacks_our_answer; }
-  // Returns when the primary last said that it serves.
+  // Returns the last time at which the primary is known or assumed to have served.
   std::optional<Instant> served_at(const Node& primary) const { return peers_[primary].served_at; }
   bool has_served_within(const Node& primary, const Node& replica, Micros time) const;
 
   // --- suspicions (suspicions.cc) ---
   size_t suspects() const { return suspects_; }
   bool is_openly_suspected(const Node& peer) const;
-  // The peer must be Failed.
+  // Returns how long the peer has been flagged FAIL. Call this only for a peer in the state Failed.
   Micros failed_for(const Node& peer) const { return now() - std::get<Failed>(peers_[peer].state).at; }
   void start();
   void on_evidence_of_death(const Node& peer, std::string_view evidence);
@@ -72,11 +72,12 @@ class FailureDetector : Context {
   void on_late_answer(const HealthNote& note);
   void on_no_answer(const Node& sender);
   void visit(const Node& peer);
-  // Returns when to visit the peer next. If the peer's timeout expires within a tick, also asks to be woken right then.
+  // Returns the time of the next visit to the peer. If the peer's timeout expires within a tick, also asks for a step
+  // at the moment of expiry.
   Instant plan_next_visit(const Node& peer);
 
   // --- timeouts (timeouts.cc) ---
-  // Returns how long a peer may take to answer: the node timeout, or longer if a large cluster forms or is overloaded.
+  // Returns the time limit for a peer's answer: the node timeout, or more while a large cluster forms or is overloaded.
   Millis timeout() const;
   // Returns how long the peer may be silent before this node treats it as unreachable. Never more than timeout().
   Millis timeout_for(const Node& peer) const;
@@ -119,8 +120,8 @@ class FailureDetector : Context {
     bool is_known_late = false;  // true if the awaited answer has already been reported as late
     bool lacks_our_answer = false;
 
-    Instant asked_us_at{};                    // when check_only_sends() last ran, usually for a PING from the peer
-    std::optional<Instant> only_sends_since;  // since when the peer has sent PINGs without answering ours
+    Instant asked_us_at{};                    // the time of the last check_only_sends(), usually for a PING
+    std::optional<Instant> only_sends_since;  // the time since which the peer sends messages but no PONGs
     std::optional<Instant> served_at;
     Instant stale_until{};  // until then, the peer's messages may be old ones that a partition has delayed
   };

@@ -39,8 +39,8 @@ void FailureDetector::start() {
   }
 }
 
-// True if this node tells others when the peer fails. All nodes notice a killed process at the same time, and would
-// flood a large cluster with that news. So on the flat bus, only the judges and the peer's shard send it.
+// True if this node tells other nodes of the peer's failure. All nodes notice a killed process at the same time, and
+// would flood a large cluster with the news. So on the flat bus, only the judges and the peer's shard send the news.
 bool FailureDetector::spreads_news_of(const Node& peer) const {
   return !gossip_->is_flat() || voters_->is_judge(*self_) || are_of_one_shard(*self_, peer);
 }
@@ -81,8 +81,9 @@ void FailureDetector::detect_silence(const Node& peer) {
   const Micros silence = now() - silent_since(peer);
   if (silence > timeout()) return suspect(peer, "no answer within the node timeout");
   if (silence <= timeout_for(peer) || peer.has(kUnreachable)) return;
-  // This node owns slots and may be cut off from this voter. Suspect the voter now, so that this node stops serving in
-  // time. Tell no other node until the full timeout has passed: the voter may only be slow.
+  // This node owns slots, and the peer is a voter. If a partition separates them, this node must stop serving before
+  // the voters replace it, so suspect the voter now. Tell no other node until timeout() has passed, since the voter may
+  // only be slow.
   set_state(peer, Suspected{.is_private = true});
   step_->changed(Urgency::kTick);
 }

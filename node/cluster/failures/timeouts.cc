@@ -15,7 +15,7 @@ constexpr Millis kMinSuspension{200};     // a shorter gap between steps is norm
 }  // namespace
 
 // In a very large cluster, the timeout grows with the mean round trip. Slow answers from all peers mean overloaded
-// machines, and suspicions and new links would add to the load.
+// machines. A fixed timeout would then make nodes suspect live peers and reopen links, which adds to the load.
 Millis FailureDetector::timeout() const {
   if (!gossip_->is_very_large() || config_.node_timeout >= kMaxTimeout) return config_.node_timeout;
   if (gossip_->is_forming()) return kMaxTimeout;
@@ -41,8 +41,11 @@ Micros FailureDetector::repeat_period(Millis shortest) const {
 }
 
 // A long gap between two steps means that this process was suspended. The gap does not count as silence of the peers,
-// since their messages waited in our sockets. Our earlier suspicions become private: they are neither gossiped nor
-// counted. Otherwise, together with old failure reports from the sockets, they could mark a recovered peer as FAIL.
+// since their messages waited in our sockets.
+//
+// Our suspicions become private: they are neither gossiped nor counted. A suspect may have recovered during the gap,
+// while old failure reports about it still wait in our sockets. Those reports and our old suspicion could otherwise add
+// up to a majority, and we would flag a healthy peer as FAIL.
 void FailureDetector::begin_step() {
   const Micros gap = now() - std::exchange(last_step_, now()).value_or(now());
   if (gap <= std::max(kMinSuspension, config_.node_timeout / 2)) return;

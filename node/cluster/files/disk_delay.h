@@ -21,8 +21,8 @@ class DiskDelay {
     previous_ = std::exchange(last_, std::clamp(gap - kIdleGap, Millis(0), kLongest));
     saving_since_.reset();
   }
-  // Returns the shorter of the last two delays, which is zero on a healthy disk. One long delay is ignored, since the
-  // process may only have been suspended.
+  // Returns the delay of a write, which is zero on a healthy disk. Takes the shorter of the last two measurements,
+  // since a single long one may come from a suspension of the process.
   Millis get() const { return std::min(previous_, last_); }
 
  private:

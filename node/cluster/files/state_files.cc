@@ -102,8 +102,8 @@ void StateFiles::schedule_delayed_writes() {
   save_nodes_conf();
 }
 
-// Returns the other nodes of this shard that have no known primary. nodes.conf shows a node's shard only through its
-// primary, so the state file must list these nodes.
+// Returns the other nodes of this shard that follow no known primary. After a restart, the `primary` field of
+// nodes.conf links each replica to its shard. These nodes have no such link, so the state file lists them.
 std::vector<NodeId> StateFiles::shard_members() const {
   std::vector<NodeId> ids;
   for (const Node* n : *nodes_) {
@@ -117,9 +117,9 @@ std::vector<std::pair<NodeId, NodeId>> StateFiles::shards_to_remember() const {
   for (const Node* n : *nodes_) {
     if (n->is_primary() && !n->owns_slots() && !n->shard_id.is_null()) shards.insert(n->shard_id);
   }
-  // If this node has voted to replace a primary and has not heard the outcome, remember that primary's shard too. After
-  // this node restarts, the primary may be dead and unable to tell us its shard. Without the saved shard ID, this node
-  // would have to assume that the vote could replace any primary.
+  // Also save the shard of each primary that this node has voted to replace, until the outcome is known. If this node
+  // restarts and the primary is dead, no heartbeat of the primary will tell us its shard ID. This node would then have
+  // to assume that its vote could replace any primary.
   for (const bus::OpenVote& vote : acceptor_->votes()) {
     if (const Node* n = nodes_->find(vote.primary); n != nullptr && !n->shard_id.is_null()) shards.insert(n->shard_id);
   }

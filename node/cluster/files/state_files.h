@@ -33,10 +33,11 @@ class StateFiles : Context {
   void save_later() { due_.later = true; }
   // Writes nodes.conf within 100 ms, or within a second in a large cluster.
   void save_soon() { due_.soon = true; }
-  // Called when this node learns a fact that another node has already saved. The write to nodes.conf can then wait.
+  // Called when this node learns a fact that another node has already saved. The write to nodes.conf can wait, since
+  // after a crash this node would learn the fact again.
   void note_news();
   // Rewrites the state file within a second, to drop entries such as finished votes and moves. Also writes nodes.conf,
-  // so that the outcome of a vote or move is on disk before the state file drops the entry for it.
+  // which holds their outcome. Otherwise a crash could leave neither the entry nor the outcome on disk.
   void prune_state_file_later() { due_.pruning = due_.later = true; }
   void note_ended_move();
 
@@ -45,8 +46,8 @@ class StateFiles : Context {
   void save_state_file() { due_.state_file = true; }
   // Writes nodes.conf, and publishes a view.
   void save_now();
-  // Writes the state file. Also writes nodes.conf if it has unsaved changes, because the state file refers to nodes and
-  // their slots, and a restart must find those in nodes.conf.
+  // Writes the state file, and also nodes.conf if that has unsaved changes. The state file refers to nodes and slots,
+  // and after a restart this node must find them in nodes.conf.
   void save_state_file_with_nodes();
 
   // --- Writes in this step. If one fails, the node takes no further step until a retry succeeds. ---
