@@ -6,8 +6,8 @@
 // Messages:  PING, PONG and MEET. On the flat bus, a node tells all others when its role, slots or names change.
 //            Digests in each heartbeat let the receiver notice that it has missed such news.
 // Saved:     nothing.
-// Waits:     an unanswered PING is repeated every half timeout. A cluster counts as forming for at most two minutes
-//            after its first slots are assigned.
+// Waits:     an unanswered PING is repeated every half timeout. A very large cluster uses longer timeouts while it is
+//            *forming* (being created). That ends at most two minutes after the first slots are assigned.
 #pragma once
 
 #include <optional>

@@ -92,8 +92,8 @@ void Leftovers::withdraw_stale_proofs() {
   if (const auto owned = slots_->of(*self_)) withdraw_proof(*owned);
 }
 
-// Drops the spare keys, which this node kept in case it gets their slots back. First waits until all primaries have
-// answered for long enough. By then, a replaced primary would have heard of its successor and become a replica.
+// Drops the spare keys, which this node kept in case it gets their slots back. It first waits for a period in which no
+// primary is silent. If this node had been replaced, it would hear of its successor in that time and become a replica.
 void Leftovers::tick() {
   if (spare_.empty()) return;
   if (self_->is_replica()) return spare_.clear();

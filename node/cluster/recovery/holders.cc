@@ -90,8 +90,8 @@ Recovery::Holders Recovery::find_holders(const AwaitingTakeover& wait) const {
     if (has_more && can_be_asked && is_better(*n, holders.best)) holders.best = n;
     const Origin origin = copy_->origin_of(n->told.copy, *self_);
     holders.some_foreign |= origin == Origin::kForeign;
-    // A replica offers its copy only if the copy began on the shard's root timeline. If the replica remembers an old
-    // root, it wrongly withholds a good copy. So wait until the replica learns the current root.
+    // A shard's *root* is the timeline on which its data began, so a shard that starts again empty gets a new root. A
+    // replica that still knows an old root does not offer a good copy. Wait until it learns the current root.
     const TimelineName its_root = n->told.receivers_root.name;
     const bool lacks_root =
         origin == Origin::kShard && its_root != TimelineName() && its_root != copy_->root_of(*self_).name;

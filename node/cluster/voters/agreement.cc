@@ -77,9 +77,9 @@ void Voters::ask(Proposer::Phase phase) {
   on_answer(self_->id, answer(question));
 }
 
-// Sends this node's ledger (the slot owners, votes and claims that it knows), and then the ballot. After several
-// changes, a majority of the new list might include no voter that made an earlier promise. So the voters exchange their
-// ledgers at each change, or that promise could be broken.
+// Sends this node's ledger (the slot owners, votes and claims that it knows), and then the ballot. The ledger passes
+// earlier votes and claims on to the new voters. Without it, a few changes of the list could lead to a majority in
+// which no voter knows of an earlier vote.
 void Voters::send_ballot(const Node& to, bus::ElectorateBody body) {
   if (!can_read(to, body.value)) return;
   links_->send_claim(to, bus::ClaimBody::Step::kPromises);

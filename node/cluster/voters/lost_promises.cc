@@ -1,9 +1,9 @@
 // Handles a voter that has lost its promises, through the loss of its state file or a soft CLUSTER RESET. The voter
 // might have helped to decide a newer voter list and forgotten that, so it stops voting.
 //
-// The voter resumes once it knows that no newer list was decided. A decision needs a majority to accept the list, and
-// each message says whether its sender has accepted one. If half of the voters have accepted none, the rest are no
-// majority.
+// The voter resumes once it knows that no newer list was decided. A list is decided only when a majority has accepted
+// it. So it is enough that half of the voters say that they have accepted no newer list. Each voter says so in each of
+// its messages.
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/voters/voters.h"

@@ -79,8 +79,8 @@ class Voters : Context {
   // True if `node` holds the same list as this node and has accepted no next version. Such a *steady* voter has not
   // helped to decide a later version of the list, and has not voted under one.
   bool is_steady_voter(const Node& node) const;
-  // True if this voter is allowed to vote for a candidate to replace `primary`. The candidate's list (`candidate_tag`)
-  // must not be unrelated to the primary's. Otherwise each set of voters could elect its own replica in one epoch.
+  // True if this voter is allowed to vote for a candidate to replace `primary`. False if the primary is known to use
+  // other voters than the candidate (`candidate_tag`). Two sets of voters could each elect a replica in one epoch.
   bool may_elect_for(const Node& primary, uint64_t candidate_tag) const;
 
   // --- counting (majorities.cc) ---
