@@ -7,8 +7,9 @@ namespace guccho::cluster {
 
 bool MemberWait::set(const MemberRule& rule, int64_t head) {
   const bool holds = rule.losses == rule_.losses || head <= released();
-  // Treat a newly awaited replica as if it had received all writes that were already acknowledged to clients. Only the
-  // replies to later writes wait for this replica.
+  // A replica that the new rule adds has reported nothing yet. If it started at -1, released() would move backwards and
+  // hold up replies that the old rule already allowed. So while a rule is active, the added replica starts at the
+  // position released so far, and only replies to later writes wait for it.
   std::vector<int64_t> received(rule.awaited.size(), rule_.active ? std::min(released(), head) : -1);
   for (size_t i = 0; i < rule.awaited.size(); ++i) {
     const auto known = std::ranges::find(rule_.awaited, rule.awaited[i]);

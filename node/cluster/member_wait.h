@@ -28,8 +28,12 @@ class MemberWait {
   // Installs a new rule. `head` is the end of the log. Returns false if this node has lost slots while replies were
   // waiting. Those replies must never be sent, because the new owner may lack the writes that they reflect.
   bool set(const MemberRule& rule, int64_t head);
-  // Records that the replica has received the log up to `offset`. Ignores a report with another boot ID than the rule
-  // lists. Such a replica has discarded its data since, and may even have been elected primary in between.
+  // Records that the replica has received the log up to `offset`. The report counts only if the rule lists the replica
+  // with the same boot ID, a random number that changes whenever the replica discards its data.
+  //
+  // Suppose that the replica was elected primary, acknowledged writes of its own, and later discarded its data to
+  // follow this node again. Its reports would then let this node acknowledge writes although this node has been
+  // replaced. The new boot ID keeps those reports from counting.
   void note_received(const bus::Roster::Entry& replica, int64_t offset);
   // Returns the log position up to which replies may be sent. A reply that depends on a later position must wait.
   int64_t released() const;

@@ -18,8 +18,9 @@ constexpr Millis kPoll{50};
 constexpr Millis kVotersWait{2000};
 constexpr Millis kFirstSwitch{25};
 constexpr Millis kLongestHold{60'000};
-// A kSync step that takes longer than kQuickSync is repeated, up to kSlowSyncs times. The repeat should be quicker,
-// since the target then has less data left to confirm.
+// Commands wait while the target confirms the last data of the switch, so the source wants a quick kSync step first.
+// After a kSync step that took longer than kQuickSync, the source sends and syncs again, which should leave less data
+// to confirm. After kSlowSyncs such repeats in a move, the source tries the switch even after a slow step.
 constexpr Millis kQuickSync{5};
 constexpr int kSlowSyncs = 3;
 constexpr uint64_t kSmallBacklog = uint64_t{256} << 10;
@@ -60,8 +61,9 @@ MoveStep MoveProtocol::next(Instant now, const StepResult& result) {
     case StepKind::kSync:
       return after_sync(now, done);
     case StepKind::kPrepare:
-      // Give up this attempt if the target has made no offer, or if the source sees the offer well after the deadline.
-      // The source may have been paused, and meanwhile the target may have lost the keys that it confirmed.
+      // `done` means that the target has offered its claim. The offer must also be fresh. Suppose that the target
+      // confirms the keys and offers the claim, and then the source's process is paused. During the pause the target
+      // may lose those keys. So the source gives up the switch if it sees the offer more than kPoll after the deadline.
       if (!done || now > step_.until + kPoll) return give_up_switch(now);
       return {StepKind::kHandOver, Hold::kAll, now + kVotersWait};
     case StepKind::kHandOver:
@@ -90,13 +92,16 @@ MoveStep MoveProtocol::after_send(Instant now, const StepResult& result) {
   return step_.hold == Hold::kWrites ? MoveStep{StepKind::kRest, Hold::kNone, now + kRest} : send_step(now);
 }
 
-// Sets how long writes must wait during the next kSend step. Writes wait if the backlog uses too much memory. They also
-// wait if the backlog is the last obstacle to the switch, and repeated sends have not shrunk it.
+// Sets `throttle_`, the time for which writes to the moving slots wait during the next kSend step.
 void MoveProtocol::pace(const StepResult& result) {
   throttle_ = Micros(0);
   if (result.blocked) return;
+  // The backlog (the changes that are left to send) must not exhaust the source's memory.
   if (result.memory > kFreeMemory) throttle_ = grown(kSlice, (result.memory - kFreeMemory) / kMemoryStep, 100);
+  // Apart from memory, slowing the writers helps only if a large backlog is all that still prevents the switch.
   if (!saved_ || replicas_lag_ || result.backlog <= kSmallBacklog) return last_backlog_.reset();
+  // A setback is a send that did not shrink the backlog. From kFreeSetbacks setbacks on, writes wait, and each further
+  // setback makes the wait 25% longer.
   if (last_backlog_ && result.backlog >= *last_backlog_) ++setbacks_;
   last_backlog_ = result.backlog;
   if (setbacks_ < kFreeSetbacks) return;

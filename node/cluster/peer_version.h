@@ -34,8 +34,9 @@ struct PeerVersion {
   bool lacks_hybrid_search() const { return is_known() && release.major == 0 && release.minor < 5; }
   bool lacks_bloom_filters() const { return lacks_hybrid_search(); }
   bool lacks_healing() const { return is_known() && !knows_healing(); }
-  // True if the member is known to be too old for slot claims. A member that has sent nothing yet does not count,
-  // because its mere silence would then turn off the voters' confirmation of slot moves.
+  // True if the member is known to be too old for slot claims, with which the voters confirm a move of slots. Such a
+  // member can force a move to run without that confirmation. So this is false for a member that has sent nothing yet:
+  // a member that is merely down must not make moves less safe.
   bool lacks_claims() const { return is_known() && !knows_claims(); }
 
   friend bool operator==(const PeerVersion&, const PeerVersion&) = default;

@@ -98,8 +98,9 @@ void Acceptor::store_in_sync_set(const InSyncSet& set) {
   if (set.primary == self_->shard_primary().id) step_->changed(Urgency::kNow);
 }
 
-// Stores an empty in-sync set for the candidate. If the candidate was a primary before, its set from that time may
-// still be stored. The replicas in that set lack the writes of later primaries, so they must not be elected.
+// Suppose that the candidate was a primary once, and this node still has its in-sync set from that term. The replicas
+// in that set may lack what later primaries wrote. If the candidate now wins and then fails, the old set would allow
+// those replicas to be elected. So this node replaces the old set with a newer set that has no members.
 void Acceptor::void_in_sync_sets_of(const NodeId& candidate, ConfigEpoch epoch) {
   store_in_sync_set({.primary = candidate, .epoch = epoch});
 }

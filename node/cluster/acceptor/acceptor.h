@@ -44,15 +44,15 @@ class Acceptor : Context {
   // Saves a claim, which proposes a new owner for some slots. A claim is valid once the slots' owner has stored it.
   void store_claim(const bus::Claim& claim);
   void store_in_sync_set(const InSyncSet& set);
-  // Cancels any in-sync set that is left from a time when the candidate was a primary. Called when this node votes for
-  // the candidate, and when the candidate is promoted.
+  // Makes sure that the candidate's in-sync set from an earlier term as primary can elect nobody. Called when this node
+  // votes for the candidate, and when this node is itself promoted.
   void void_in_sync_sets_of(const NodeId& candidate, ConfigEpoch epoch);
 
   // --- what other nodes tell ---
   void observe_epoch(CurrentEpoch epoch) { epochs_.observe(epoch); }
   void learn_in_sync_sets(const bus::Ledger& ledger);
-  // Stores the open votes and undecided slot claims that another node reports, as if this node had promised them.
-  // Otherwise a new voter could agree to something that the earlier voters have promised to refuse.
+  // Stores the open votes and undecided slot claims in `ledger`, as if this node had made those promises itself. This
+  // keeps a new voter from agreeing to something that the earlier voters have promised to refuse.
   void inherit_promises(const bus::Ledger& ledger);
   void remember_vote(const bus::OpenVote& vote);
 
@@ -102,8 +102,8 @@ class Acceptor : Context {
   bool has_newer_owner(const bus::Claim& claim) const {
     return find_newer_owner(Proposal::of_claim(claim)).has_value();
   }
-  // True if the source of a slot move has lost some of the claimed slots, but not all. This node then cannot tell
-  // whether the move took place.
+  // True if the claim's source still owns some of the claimed slots, but not all. The move may then have taken place,
+  // although this node has not heard the whole result. obstacles.cc has an example.
   bool is_partly_lost(const bus::Claim& claim) const;
 
  private:

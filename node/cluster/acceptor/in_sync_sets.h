@@ -1,9 +1,12 @@
-// The newest known in-sync set of each primary.
+// Stores the newest known *in-sync set* of each primary: the replicas that have every write that the primary has
+// acknowledged, and so may be elected in its place.
 //
-// With its vote request, a candidate sends a *provisional* set, numbered 0. That set names only the primary that the
-// candidate wants to replace (the *predecessor*). If the candidate wins, it acknowledges no write until it has a real
-// set. Until then, the predecessor and the predecessor's in-sync replicas have every acknowledged write, so they can
-// still be elected.
+// A primary numbers its sets from 1. But a candidate can win and then fail before it has made its first set. For that
+// case, its vote request carries a *provisional* set, which has the number 0. The only member of a provisional set is
+// the candidate's *predecessor*, the primary that the candidate wants to replace.
+//
+// The winner acknowledges no write while its set is provisional. So the predecessor and the predecessor's in-sync
+// replicas still have every acknowledged write, and may be elected in the winner's place.
 #pragma once
 
 #include <cstdint>
@@ -19,8 +22,9 @@ using InSyncSet = bus::Roster;
 
 class InSyncSets {
  public:
-  // A provisional set lists the predecessor with this boot ID if the predecessor has lost its data. Real boot IDs are
-  // odd, so the entry matches no node, and the predecessor cannot be elected.
+  // Each entry of a set has a node ID and a *boot ID*, a random number that changes when the node loses its data. A
+  // provisional set must name the predecessor even if the predecessor's data is lost or its boot ID is unknown. The
+  // entry then has this value, which keeps the predecessor from being elected. A real boot ID is always odd.
   static constexpr uint64_t kNoBoot = 2;
 
   explicit InSyncSets(std::vector<InSyncSet> sets = {}) : sets_(std::move(sets)) {}

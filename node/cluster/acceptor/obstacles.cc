@@ -68,9 +68,10 @@ std::optional<std::string> Acceptor::find_newer_owner(const Proposal& proposal) 
   return newer;
 }
 
-// Returns the candidate of an open vote that conflicts with the proposal. If this node is a candidate, it counts as
-// having voted for itself. A proposed in-sync set does not conflict with a vote for one of the set's members.
+// Returns the candidate of an open vote that conflicts with the proposal. Looks only at re-elections if `of_reelection`
+// is true, and only at elections of replicas if it is false.
 std::optional<NodeId> Acceptor::find_open_vote(const Proposal& proposal, bool of_reelection) const {
+  // A vote conflicts with a proposed in-sync set if a node outside the set could replace the proposer by that vote.
   const auto threatens_set = [&](const bus::OpenVote& vote) {
     return is_against(vote, *proposal.proposer) && !is_named_in(*proposal.set, vote.candidate);
   };
@@ -80,6 +81,7 @@ std::optional<NodeId> Acceptor::find_open_vote(const Proposal& proposal, bool of
     return (vote.primary == primary || (node != nullptr && is_against(vote, *node))) && still_matters(vote);
   };
   const bus::Claim* claim = proposal.claim;
+  // If this node is waiting for votes as a candidate, its own election may conflict with the proposal too.
   if (const std::optional<bus::OpenVote> own = own_candidacy(); own && !of_reelection) {
     if (claim != nullptr ? own->primary == claim->from || own->primary == claim->to : threatens_set(*own))
       return self_->id;
@@ -120,15 +122,19 @@ bool Acceptor::still_matters(const bus::OpenVote& vote) const {
   const Node* primary = nodes_->find(vote.primary);
   if (!nodes_->contains(vote.candidate) || primary == nullptr) return false;
   if (primary->is_primary()) return primary->config_epoch.value <= vote.epoch.value;
-  // The vote was to replace `primary`, which has since become a replica. The candidate could still replace the shard's
-  // new primary, unless the new primary is known to have the vote's epoch or a later one.
+  // The candidate stood against `primary`, which has since become a replica. A win could still replace the shard's new
+  // primary. So the vote matters until this node knows that the new primary has reached the vote's epoch. This rule
+  // applies only if the candidate has an in-sync set that limits who may be elected. Without such a set, the vote ends.
   return sets_.binding(vote.candidate) != nullptr &&
          (primary->primary == nullptr || primary->primary->config_epoch.value < vote.epoch.value);
 }
 
-// True if the election in which `vote` was given could replace `primary`. In a re-election, a primary stands for its
-// own slots. Its win replaces any other primary of the shard, such as a replica that was elected and then fell silent.
+// True if the election in which `vote` was given could replace `primary`.
 bool Acceptor::may_depose(const bus::OpenVote& vote, const NodeId& primary) const {
+  // A vote whose candidate is also the primary that it names belongs to a *re-election*. Suppose that a replica of A
+  // stood for election and then fell silent. A cannot tell whether the replica won, so A stands for its own slots in a
+  // later epoch. If A wins, it replaces whichever node is the shard's primary by then. So such a vote can depose a
+  // primary that the vote does not name.
   const Node* node = vote.candidate == vote.primary ? nodes_->find(primary) : nullptr;
   return (vote.primary == primary || (node != nullptr && is_against(vote, *node))) && still_matters(vote);
 }
@@ -143,9 +149,12 @@ bool Acceptor::is_against(const bus::OpenVote& vote, const Node& primary) const 
   if (named == &primary || named->primary == &primary) return true;
   if (named->owns_slots()) return false;
   if (!named->shard_id.is_null()) return named->shard_id == primary.shard_id;
-  // The vote was to replace `named`, whose shard is unknown (say, `named` is dead and this node has restarted). To be
-  // safe, assume that `primary` is in that shard. But if the candidate has won and `primary` still owns slots, the win
-  // did not replace `primary`.
+  // The candidate stood against `named`, and this node does not know the shard of `named`. That happens, for example,
+  // if `named` is dead and this node has restarted. `primary` could be in the same shard, so this node assumes that the
+  // vote is against `primary`.
+  //
+  // One observation disproves that: the candidate has won, and both the candidate and `primary` own slots. A winner
+  // takes all slots of its shard, so `primary` must be in a different shard.
   const Node* winner = nodes_->find(vote.candidate);
   return !(primary.owns_slots() && winner != nullptr && winner->owns_slots() &&
            winner->config_epoch.value >= vote.epoch.value);
@@ -157,9 +166,9 @@ bool Acceptor::is_open(const bus::Claim& claim) const {
   return from->is_primary() && from->config_epoch < claim.epoch && slots_->owns_all(*from, SlotSet::of(claim.moved));
 }
 
-// A claim moves all its slots at once, so if some have left the source, the claim may have won. Say it moved slots 1
-// and 2, and the target then gave slot 2 to a third shard. If this node missed both moves of slot 2, it sees slot 1 at
-// the target and slot 2 still at the source.
+// A claim moves all its slots at once, but this node can hear of the result in pieces. Suppose that a claim moves slots
+// 1 and 2 from A to B, and this node misses the announcement. B then gives slot 2 to C. B's next heartbeat lists only
+// slot 1. Until this node hears from C, it sees slot 1 at B and slot 2 still at A, although the claim has won.
 bool Acceptor::is_partly_lost(const bus::Claim& claim) const {
   const Node* from = nodes_->find(claim.from);
   if (from == nullptr || !nodes_->contains(claim.to) || from->config_epoch >= claim.epoch) return false;

@@ -1,8 +1,11 @@
 // Collects the voters' answers to one proposal of any kind (see Decision in proposal.h).
 //
-// Two conflicting proposals cannot both win, because their majorities share a voter. But the voters can change during a
-// round: another shard may fail over, or a primary may gain its first slot or lose its last. So each answer carries the
-// slot owners, claims and votes that its sender knows (its ledger), and each count uses the voters of that moment.
+// Two conflicting proposals cannot both win, because their majorities share a voter. That argument holds only if both
+// proposers count the same voters. Where the slot owners vote, the voters can change during a round: a shard may fail
+// over, or a primary may gain its first slot or lose its last.
+//
+// So each answer carries its sender's *ledger*: the slot owners, claims and votes that the sender knows. This node
+// learns of changes from the ledgers, and each call of count() uses the voters that this node knows at that moment.
 #pragma once
 
 #include <span>
@@ -40,8 +43,12 @@ class Round {
   bool has_accepted(const NodeId& voter) const;
   bool has_refused(const NodeId& voter) const;
 
-  // Counts `voters`. If an election with unknown outcome may have replaced a primary, that primary does not count as a
-  // slot owner: its slots, and with them its vote, may now belong to another node.
+  // Counts `voters`, and also this node if `with_self` is true and this node has not lost its promises.
+  //
+  // A node can be a voter because it owns slots, or because it is on the voter list. Suppose that a primary has
+  // answered, but an election whose outcome is unknown may have replaced that primary. Its slots, and the right to vote
+  // that comes with the slots, may now belong to the winner. So that primary counts only if it is on the voter list,
+  // and only toward the list's majority.
   Tally count(std::span<const NodeId> voters, bool with_self) const;
   bool is_won(bool with_self) const { return count(accepted(), with_self).is_majority(); }
   bool is_lost(bool with_self) const { return count(refused(), with_self).prevents_majority(); }

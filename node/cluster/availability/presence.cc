@@ -18,11 +18,15 @@ void Availability::on_pong(const Node& sender, const bus::Header& h) {
   peers_[sender].answered_epoch = h.current_epoch;
 }
 
-// Records the current epoch, unless this process has just been suspended. After a suspension, a voter's epoch above the
-// recorded one reveals that an election may have taken place. A comparison with our current epoch could miss the
-// election: a PONG that waited in a socket may already have raised our epoch, without saying who won.
+// Remembers the current epoch as it was before a suspension. review_presence() compares the voters' epochs with that
+// value, since a higher epoch means that a replica may have been elected during the suspension.
+//
+// A comparison with this node's latest epoch would not work. Suppose that a replica wins epoch 8 while this node is
+// suspended in epoch 7. This node resumes and reads a PONG that waited in a socket. The PONG raises this node's epoch
+// to 8, but does not say who won. The voters then answer with epoch 8 too, and this node would notice no election.
 void Availability::note_tick() {
   const bool is_in_time = now() - std::exchange(last_tick_, now()).value_or(now()) <= config_.node_timeout / 2;
+  // A late tick means that the process has just resumed. Keep the old value from then until presence is confirmed.
   if (is_in_time && !is_confirming_presence()) epoch_at_last_tick_ = acceptor_->current_epoch();
 }
 

@@ -36,8 +36,9 @@ struct Node {
 
   // --- its shard ---
   NodeId shard_id;
-  // The ID of the primary that owned this shard's slots at startup, according to nodes.conf. It stands in for
-  // `shard_id` until heartbeats have told us the shard IDs.
+  // A second name for the shard: the ID of the primary that owned its slots in nodes.conf when this process started.
+  // A replica takes the value from its primary. The value tells shards apart where `shard_id` is unknown or unreliable,
+  // for example before the first heartbeats have arrived.
   NodeId primary_at_start;
   const Node* primary = nullptr;      // null for a primary, and for a replica whose primary is unknown
   std::vector<const Node*> replicas;  // ascending by ID
@@ -91,8 +92,9 @@ inline bool are_of_one_shard(const Node& a, const Node& b) {
          (!a.shard_id.is_null() && a.shard_id == b.shard_id);
 }
 
-// True if `n` understands this voter list. Under a *joint* list, a decision needs a majority of the listed voters and a
-// majority of the slot owners. Older releases do not know that rule, and would count only the listed voters.
+// True if the release that `n` runs counts a majority correctly under `list`. Only a *joint* list is a problem.
+// Under such a list, a decision needs both a majority of the listed voters and a majority of the slot owners. An older
+// release does not know that rule, and would count only the listed voters.
 inline bool can_read(const Node& n, const bus::VoterList& list) {
   return !list.joint || n.version.knows_healing();
 }

@@ -12,8 +12,9 @@
 namespace guccho::cluster {
 namespace {
 
-// A heartbeat to another shard carries only this many of the newest timelines. They show how far the sender's log
-// reaches, which is all that a voter must tell a candidate after the sender goes down.
+// A heartbeat to a node in a different shard carries only this many of the sender's newest timelines. The receiver
+// needs the history only as a voter: if the sender fails, the voter tells the candidate how far the sender's log had
+// reached (see witness_for()). The candidate can then work out how many bytes of writes it has missed.
 constexpr size_t kTimelinesForOtherShards = 2;
 
 }  // namespace
@@ -37,9 +38,9 @@ bool LocalCopy::holds_nothing_of(const Node& primary) const {
   return !source->shard_id.is_null() && !primary.shard_id.is_null() && source->shard_id != primary.shard_id;
 }
 
-// Returns the copy that this node offers to its peers. There is none in two cases:
-// - This node is a former primary that has no keys and has not synced yet.
-// - The copy is unrelated to the shard's data: the two began on different timelines.
+// Returns the source and generation of the data that this node reports to its peers. This node reports no data if:
+// - it is a replica without keys whose record still names itself as the source, like a former primary before a sync;
+// - its copy began on a different timeline than the shard's data, and so is unrelated to that data.
 HeldData LocalCopy::offered_copy() const {
   const bool is_empty = self_->is_replica() && held_.source == self_->id && non_empty_.empty();
   const Origin origin = self_->primary != nullptr ? origin_of(history_, *self_->primary) : Origin::kUnknown;
@@ -59,9 +60,10 @@ bool LocalCopy::is_ahead(const Node& replica, const NodeId& primary, const Node&
   return replica.generation_heard && replica.generation.held_source == primary && rank_copies(replica, other) > 0;
 }
 
-// A primary that comes back stays flagged as failed for two more node timeouts, so its replica could still be elected.
-// That would lose any writes that only the primary has. So this replica waits, and the primary either syncs it or asks
-// it to take over.
+// Suppose that this node's primary fails and then comes back with writes that this node lacks. The primary keeps its
+// FAIL flag for a while, so this node could still be elected, and those writes would be lost. So while this function
+// returns true, this node takes over only in a forced election. The primary will either sync this node or ask this node
+// to take over.
 bool LocalCopy::primary_is_back_with_more() const {
   const Node& primary = *self_->primary;
   const bool answers = links_->is_open(primary) && failures_->has_answered(primary) &&

@@ -50,8 +50,10 @@ void LocalCopy::start() {
   files_->must_save_state_file();
 }
 
-// A replica adopts the shard ID of its primary. A primary that has lost its shard ID takes the ID back from a replica.
-// The primary needs the ID to recognize data that came from the shard's earlier primaries.
+// Adopts the sender's shard ID in two cases:
+// - The sender is this node's primary.
+// - This node is a primary that lost its state file and made up a shard ID, and the sender is the first of its replicas
+//   to report an ID. This node needs the real ID to recognize data that came from the shard's earlier primaries.
 void LocalCopy::on_shard_id(const Node& sender) {
   const bool is_returned = sender.primary == self_ && std::exchange(has_made_up_shard_id_, false);
   if ((&sender != self_->primary && !is_returned) || self_->shard_id == sender.shard_id) return;
@@ -78,11 +80,13 @@ DataGeneration LocalCopy::next_generation() const {
   return DataGeneration(std::max(generation_.value + 1, seconds));
 }
 
-// Begins a new data generation when this primary starts. If no data was lost in this restart, an earlier loss stays
-// marked as accepted. Without the mark, a replica that has not synced since the earlier loss would refuse to sync.
+// Begins a new data generation when this node starts as a primary.
 void LocalCopy::begin_generation(bool has_lost_data) {
   generation_ = next_generation();
   is_partial_ = false;
+  // Suppose that this node lost data earlier, and that loss was accepted. A replica that still has the data from before
+  // the loss agrees to a full sync only because of this flag (see decide_full_sync()). So the flag must survive a
+  // restart that loses nothing. A new loss clears the flag, because nobody has accepted that loss yet.
   is_loss_accepted_ &= !has_lost_data;
   files_->must_save_state_file();
   has_lost_data ? disown() : hold_own_data();
@@ -104,8 +108,9 @@ void LocalCopy::serve_after_loss(DataLoss::Kind kind, bool is_accepted) {
   files_->must_save_state_file();
 }
 
-// Called when this primary becomes a replica because its files were too old to serve. This node still offers the data
-// in the files as a partial copy. If the new primary loses its data too, this copy could be the shard's last.
+// Called when this node becomes a replica after it restarted as a primary from files that may lack writes. If the new
+// primary loses its data too, the keys from those files could be the shard's last copy. So this node goes on reporting
+// the keys to its peers, marked as a partial copy.
 void LocalCopy::offer_old_files(const Node& new_primary) {
   if (non_empty_.empty() || leaves_emptied_shard(new_primary)) return;
   hold({.source = self_->id});
@@ -117,9 +122,14 @@ void LocalCopy::note_outdated(ConfigEpoch epoch) {
   files_->save_state_file();
 }
 
-// A slot move ends only after each replica of the receiving primary has stored the keys. So if a replica first hears of
-// the new slots after a restart, its volume was probably restored from a snapshot, and its copy is outdated. That does
-// not follow if the node has been linked to a primary since it started, or has served since then.
+// Detects a copy that is older than a slot move into this shard.
+//
+// A move ends only after the replicas of the receiving primary have stored the moved keys. Suppose that this node
+// restarts from its files, and only then hears that its shard has gained slots. The files are then probably from before
+// the move, for example because the volume was restored from a snapshot. So this node marks its copy as outdated.
+//
+// If this node has had a replication link or has served slots since it started, the move may simply be new. This node
+// then leaves its copy unmarked.
 void LocalCopy::note_gained_slots(ConfigEpoch epoch) {
   const bool has_run_with_shard = linked_until_ || availability_->served_until();
   if (!has_run_with_shard && !held_.source.is_null()) note_outdated(epoch);
@@ -155,16 +165,22 @@ void LocalCopy::on_promotion() {
 bool LocalCopy::leaves_emptied_shard(const Node& primary) const {
   const Node& former = self_->shard_primary();
   if (former.owns_slots() || primary.shard_id == self_->shard_id) return false;
-  // Different shard IDs prove different shards only if this node shares the shard ID of its old primary. Under a Redis
-  // 7.0 primary it does not: each replica makes up its own shard ID.
+  // The two shard IDs differ, but that does not always mean two shards. A Redis 7.0 primary has no shard ID, so each of
+  // its replicas makes up its own. A primary that has lost its state file makes up an ID too. So this node trusts its
+  // own ID only if `former` has the same ID, and the ID was not made up after such a loss.
   if (former.shard_id == self_->shard_id && !has_made_up_shard_id_ && !primary.shard_id.is_null()) return true;
+  // The shard IDs prove nothing, so tell the shards apart by the primaries that they had when this process started.
   const NodeId& ours = self_->primary_at_start;
   return !ours.is_null() && !primary.primary_at_start.is_null() && primary.primary_at_start != ours;
 }
 
-// Called before this node follows `primary`. A node that joins another shard takes that shard's ID, so its old copy
-// could pass for the new shard's data. To prevent that, this node records that it holds no data. It keeps the old
-// record if the copy is still of use: the copy has keys, and the old shard still has slots.
+// Called before this node becomes a replica of `primary`.
+//
+// Suppose that `primary` is in a different shard. This node will take that shard's ID, and its record of the old data
+// could then pass for a copy of the new shard's data. So this node records that it holds no data.
+//
+// The exception is a copy that the old shard may still need: the copy has keys, and the old shard still has slots. This
+// node then keeps the record.
 void LocalCopy::forget_empty_copy(const Node& primary) {
   if (held_.source == primary.id || (!primary.shard_id.is_null() && primary.shard_id == self_->shard_id)) return;
   SlotSet kept = non_empty_;
@@ -176,8 +192,9 @@ void LocalCopy::forget_empty_copy(const Node& primary) {
 
 void LocalCopy::before_following(const Node& primary) {
   if (moves_->has_moved_shard_to(primary)) {
-    // The old shard's keys have moved, so the next full sync is allowed to discard this copy. The copy is identified by
-    // its root (its first timeline). During a full sync the copy has no root yet, so use the old primary's root.
+    // The old shard has moved its keys to `primary`, so the next full sync may discard this node's copy. To say which
+    // copy may be discarded, this node stores the copy's *root*, the timeline on which its data began. A copy that is
+    // still arriving in a full sync may have no history yet. Its root will be the root of the old shard.
     released_root_ =
         replication_.full_sync && !history_.is_known() ? root_of(self_->shard_primary()).name : history_.root;
   }

@@ -154,8 +154,9 @@ class LocalCopy : Context {
   TimelineName released_root_;
 
   DataLoss loss_;
-  // The highest offset that the primary reported in a heartbeat while the replication link was down. If the timeline
-  // histories cannot be compared, this offset shows how many bytes of writes this replica missed.
+  // The highest offset that the primary reported in a heartbeat while the replication link was down. It is recorded
+  // only if the two nodes' timeline histories show no common timeline. Offsets are then the only way to estimate how
+  // many bytes of writes this replica missed.
   ReplOffset primary_reached_;
   std::vector<Sighting> sightings_;
 };

@@ -1,9 +1,12 @@
 // A node that begins to serve less than its shard held records the loss, and the operator reports it as DataLost.
 //
-// With `acknowledge primary`, a promoted replica may lack the last writes. It reports no loss if it stayed linked until
-// its primary went down, but it does if it was cut off earlier. To tell the cases apart, each vote carries the
-// primary's last report to the voter, and the age of that report. The replica was cut off if it lacks some of the
-// reported writes, and its replication link was already silent at the time of the report.
+// With the setting `acknowledge primary`, a primary acknowledges a write without waiting for a replica. A crash can
+// then lose the writes that were still on their way to the replica. That is expected, and is not reported.
+//
+// Now suppose that the replication link broke earlier, and the primary kept taking writes until it crashed. That loss
+// must be reported, but the replica may have heard nothing of those writes. So each vote tells the replica how far the
+// primary's log reached in the primary's last heartbeat to the voter, and how old that heartbeat is. The replica counts
+// as *cut off* if it lacks writes of that log, and its link was already silent at that heartbeat.
 #include <fmt/core.h>
 
 #include "node/cluster/copy/local_copy.h"
@@ -68,12 +71,14 @@ int64_t LocalCopy::missed_bytes() const {
 
 bool LocalCopy::may_lack_last_writes() const {
   const Node& primary = *self_->primary;
-  // A copy that was loaded from files and has not synced since (a partial copy) may lack writes. The exception is when
-  // the primary has restarted from complete files, and this copy has every write in those files.
+  // True if the primary has restarted from files that were marked as holding every acknowledged write, and this node
+  // has every write in those files.
   const bool has_its_files = primary.told.has_complete_files &&
                              timelines::compare(history_, primary.told.copy).has_common_past() &&
                              timelines::bytes_only_in(primary.told.copy, history_) == 0;
   const bool never_followed = held_.source == self_->id && primary.failed();
+  // A partial copy was loaded from this node's own files and has not synced since. Such a copy may lack the writes that
+  // the primary took while this node was down, unless the primary's files show that nothing is missing.
   return (is_partial_ && !has_its_files) || never_followed || replication_.diverged || is_outdated() ||
          in_sync_->is_left_out();
 }
@@ -81,11 +86,11 @@ bool LocalCopy::may_lack_last_writes() const {
 void LocalCopy::record_loss_by_promotion() {
   const Node& primary = *self_->primary;
   if (in_sync_->is_in_sync() && !replication_.diverged && !is_outdated()) return;
-  // A former primary that still holds its own data has normally lost nothing, even if it has no keys. The exception is
-  // a node that has since joined a shard with unrelated data (begun on a different timeline): it lacks that shard's
-  // writes.
+  // True if the primary has written data, and this node's copy is unrelated to that data (began on another timeline).
   const bool is_foreign =
       origin_of(history_, primary) == Origin::kForeign && primary.told.copy.last_write > ReplOffset();
+  // Report a takeover without any of the primary's data. A former primary that still holds its own data is exempt,
+  // since holds_nothing_of() is also true if that data simply has no keys. The exemption does not cover unrelated data.
   if ((held_.source != self_->id || is_foreign) && holds_nothing_of(primary) && !replication_.link_up) {
     step_->log(LogLevel::kWarning, "DataLost: this replica takes over without a copy of its primary's data.");
     return record_loss(DataLoss::Kind::kPromotedEmpty);

@@ -39,9 +39,11 @@ void LocalCopy::on_event(const ReplicationStatus& e) {
   replication_ = e;
 }
 
-// Called when this node is about to take writes that its files will not get. The files may still be marked as complete,
-// but the mark is valid for only one data generation. Begin a new generation, so that this node does not trust the mark
-// after a restart.
+// Called when this node's files stop receiving its writes, for example because the AOF was turned off.
+//
+// The files may carry a mark that says "these files have every acknowledged write of data generation G". Suppose that
+// this node takes more writes in generation G, and then restarts. It would believe the mark, and not notice that those
+// writes are gone. So this node begins a new generation, which the mark does not cover.
 void LocalCopy::on_event(const FilesEnded&) {
   if (!is_loaded_ || !self_->is_primary() || held_.source != self_->id) return;
   generation_ = next_generation();
@@ -64,8 +66,10 @@ void LocalCopy::on_event(const SyncedFrom& e) {
       step_->changed(Urgency::kTick);
     }
   }
-  // Record which of the primary's data generations this copy came from. A primary that awaits a takeover has restarted,
-  // and has synced no replica since. This copy then predates the generation that the primary reports, so record none.
+  // Record which node and which data generation this copy came from. Normally that is the generation in the primary's
+  // last heartbeat. But suppose that the primary restarted just after the sync, and now waits for a replica to take
+  // over. Its heartbeats then name a new generation. A waiting primary feeds no replica, so this copy must come from an
+  // earlier generation. In that case, leave the generation unknown.
   const bool is_named = primary->generation_heard && !primary->generation.awaiting_takeover;
   const HeldData synced{e.primary, is_named ? primary->generation.generation : DataGeneration()};
   if (synced == held_) return;

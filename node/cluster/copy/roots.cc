@@ -27,14 +27,16 @@ void LocalCopy::rename_root(const Node& primary, TimelineName name) {
   if (name != root_of(primary).name) set_root(primary, {name, root_of(primary).version + 1});
 }
 
-// Handles a peer's report of this shard's root (the timeline on which the shard's data began). The root with the higher
-// version wins. In a tie, the report wins only if it comes from this node's primary. A serving primary is the
-// exception: it keeps its root, and gives that root a higher version than the reported one.
+// Handles a peer's report (`told`) of the root of this node's shard.
 void LocalCopy::learn_root_of_own_shard(const Node& sender, const bus::ShardRoot& told) {
   const Node& primary = self_->shard_primary();
   const bus::ShardRoot known = root_of(primary);
   const bool serves = recovery_->has_settled_data();
+  // Ignore a report with a lower version than the known root. With equal versions, a replica believes only its primary,
+  // and a primary considers the report only if it serves its data.
   if (told.version < known.version || (told.version == known.version && &sender != &primary && !serves)) return;
+  // If this node is a serving primary, its own data decides what the root is. So it keeps its root against a different
+  // reported root, and takes a higher version to make the peers adopt its root. In every other case, accept the report.
   set_root(primary, serves && told.name != known.name ? bus::ShardRoot{known.name, told.version + 1} : told);
 }
 
@@ -55,11 +57,12 @@ void LocalCopy::release_redundant_copy() {
   if (primary->told.root.name == history_.root) released_root_ = history_.root;
 }
 
-// On a serving primary, records the timeline on which the data began as the shard's root. Data that an older release
-// wrote names no such timeline. The shard then keeps its known root, so that the root survives a temporary downgrade.
+// If this node is a serving primary, makes the timeline on which its data began the shard's root.
 void LocalCopy::review_root() {
   if (!recovery_->has_settled_data() || !history_.is_known()) return;
   if (history_.root != TimelineName()) return rename_root(*self_, history_.root);
+  // The data does not say where it began, as happens when an older release wrote it. If this node already knows the
+  // shard's root, keep that root, so that it survives a temporary downgrade. If not, use the newest timeline.
   if (root_of(*self_).name == TimelineName()) rename_root(*self_, history_.timelines.back().name);
 }
 

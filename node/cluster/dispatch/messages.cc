@@ -63,12 +63,14 @@ void Dispatcher::on_heartbeat(const MessageReceived& e) {
   const Node* sender = find_peer(h.sender);
   const bool is_first_answer = sender != nullptr && !failures_->has_answered(*sender) && h.type == kPong;
   if (sender != nullptr) on_heartbeat_of_peer(*sender, e);
-  // Accept gossip from an unknown node only in a MEET, since an administrator ordered that MEET. For a known sender,
-  // on_heartbeat_of_peer() has already applied the list of forgotten nodes, so the gossip cannot add one of them back.
+  // Accept gossip from an unknown node only in a MEET, since an administrator ordered that MEET. This must follow
+  // on_heartbeat_of_peer(), which learns which nodes the sender has forgotten (CLUSTER FORGET). In the reverse order,
+  // the gossip could add a node that the same message declares forgotten.
   if (sender != nullptr || h.type == kMeet) on_entries(sender, body.gossip);
   if (sender != nullptr) gossip_->on_heartbeat(*sender, *e.message);
-  // Our first PING lacked our timeline history, since we did not know yet whether the primary can read one. So ping
-  // again at once. A restarted primary needs the history to see whether we have writes that its files lack.
+  // If this is the first answer from this node's primary, ping the primary again at once. The first PING left out this
+  // node's timeline history, since the primary's release was still unknown and might not read histories. A restarted
+  // primary needs that history to see whether this node has writes that the primary's files lack.
   if (is_first_answer && sender == self_->primary && sender->version.knows_histories()) gossip_->send_ping(*sender);
   if (h.type == kPong) return;
   if (sender != nullptr || h.type == kMeet) return gossip_->send_pong(e.link, sender, body);
@@ -92,8 +94,9 @@ void Dispatcher::on_heartbeat_of_peer(const Node& sender, const MessageReceived&
   if (is_current) {
     roles_->on_heartbeat(sender, h);
     slots_->on_heartbeat(sender, h);
-    // The sender is not standing for election, so its elections up to this epoch are over. Stop tracking the votes for
-    // the sender. No victory is missed that way: the calls above have just applied the slots that the sender announces.
+    // A vote for a candidate stays *open*, and blocks decisions such as slot moves, until the election's outcome is
+    // known. If the sender is not standing for election, its elections up to its current epoch are over, so close those
+    // votes. This must follow the two calls above: if the sender has won, they record it as the slots' new owner.
     if (!h.own || !h.own->stands) {
       acceptor_->close_votes(sender.id, h.current_epoch);
       moves_->close_votes(sender.id, h.current_epoch);

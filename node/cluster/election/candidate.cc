@@ -44,9 +44,11 @@ void Election::on_new_voter_list() {
   if (std::holds_alternative<Collecting>(state_)) cancel();
 }
 
-// Withdraws from the election so that a move of the primary's slots can be decided. A voter that has voted for this
-// replica refuses the move, and a voter that has agreed to the move refuses this replica. So both can lack a majority
-// until this replica releases its votes.
+// Withdraws from the election so that a move of the primary's slots can be decided.
+//
+// Suppose that half of the voters have voted for this replica, and the rest have agreed to the move. The first group
+// now refuses the move, and the second group refuses this replica, so neither side can reach a majority. This replica
+// breaks the tie by announcing that it no longer stands, which frees the first group to agree to the move.
 void Election::give_way_to_claim() {
   if (!awaits_votes() || now() - turn()->start() < kCandidateInsists) return;
   step_->notice("This replica leaves the election, so that a move of its primary's slots can be decided.");
@@ -81,8 +83,9 @@ void Election::send_request(const Collecting& attempt, const Node& to) {
 }
 
 void Election::ask_for_votes(Turn turn) {
-  // Failed shards hold their elections in turn, and a voter has only one vote per epoch. So skip one epoch for each
-  // shard ahead of this one: those shards may already be using the next epochs.
+  // A voter has one vote per epoch, for all shards together. Failed shards whose turns come before this shard's may
+  // already be asking for votes in epochs that this node has not heard of yet. So leave one epoch free for each such
+  // shard.
   state_ = Collecting{turn,
                       acceptor_->begin_epoch(turn.shards_ahead),
                       self_->primary->config_epoch,

@@ -106,9 +106,11 @@ std::optional<Instant> Election::last_in_sync() const {
   return status.down_since ? status.down_since : copy_->linked_until();
 }
 
-// Returns how long the primary must have been out of service for this replica's data to be within the age limit. Time
-// in which the primary serves nothing does not add to the age. The vote request carries the result, and each voter
-// compares it with how long ago that voter last heard the primary serve.
+// Returns for how long the primary must have been silent for this replica's copy to be recent enough.
+//
+// A copy ages only while the primary serves. Suppose that this replica lost its link 100 s ago, and the allowed age is
+// 70 s. The copy is then recent enough if the primary stopped serving at least 30 s ago, so the result is 30 s. The
+// vote request carries the result, and each voter checks it against the time at which it last heard the primary serve.
 std::chrono::seconds Election::needed_silence() const {
   const std::optional<Instant> since = last_in_sync();
   if (config_.replica_validity_factor == 0 || !since) return {};

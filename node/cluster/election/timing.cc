@@ -22,8 +22,8 @@ constexpr uint32_t kMaxDeadlineDoublings = 3;
 // for each sibling (a replica of the same primary) that has more data.
 constexpr Millis kRedisDelay{500};
 constexpr Millis kRedisSiblingTurn{1000};
-// A Guccho voter normally gets the FAIL message before the vote request, and is asked again otherwise. So the best
-// replica waits only long enough to learn its siblings' offsets.
+// Guccho nodes need not wait for the FAIL message to spread: if a voter gets the vote request too early, the candidate
+// simply asks again. So the replica with the best copy waits only long enough to learn its siblings' offsets.
 constexpr Millis kMinFirstDelay{5};
 constexpr Millis kMaxFirstDelay{50};
 constexpr Millis kFirstJitter{5};
@@ -34,8 +34,9 @@ constexpr Millis kMaxSiblingTurn{1000};
 constexpr int kRoundTripsPerTurn = 20;
 constexpr Millis kShardTurn{100};
 constexpr uint32_t kOverlappingElections = 8;
-// The base delay before a retry, if a voter list is in use and some voter runs an older release. The delay is short,
-// because two candidates on the list can split the votes: each votes for itself, and only a retry ends the tie.
+// The base delay before a retry, if the voters are named by a voter list and some voter runs an older release. Such a
+// list can include replicas. Two listed candidates each vote for themselves, which can leave both short of a majority.
+// Only a retry ends that tie, so the delay is short.
 constexpr Millis kListRetry{500};
 constexpr Millis kRetryJitter{20};
 constexpr uint32_t kMaxJitterDoublings = 7;
@@ -72,9 +73,7 @@ Millis Election::time_for_shards(uint32_t shards) const {
   return (kShardTurn + disk_time()) * shards;
 }
 
-// Returns how many failed shards hold their elections before this one. Shards go in the order of their primaries' IDs.
-// On the flat bus, this replica need not wait for a shard that has just asked for votes: that shard's request will
-// reach the voters first anyway.
+// Returns how many failed shards this replica must wait for. Shards take turns in the order of their primaries' IDs.
 uint32_t Election::count_shards_ahead() const {
   const auto has_just_asked = [&](const Node* r) { return peers_[*r].stood_at > now() - kShardTurn; };
   uint32_t ahead = 0;
@@ -83,6 +82,9 @@ uint32_t Election::count_shards_ahead() const {
     if (n == self_->primary) break;
     if (!awaits_election(*n)) continue;
     ++ahead;
+    // On the flat bus (docs/internals/flat-bus.md), a candidate also sends its vote request to the replicas of the next
+    // few failed shards. If this replica has just received such a request, the voters have been sent that request too.
+    // So this replica need not wait for the candidate's shard.
     asking += gossip_->is_flat() && std::ranges::any_of(n->replicas, has_just_asked) ? 1 : 0;
   }
   return ahead - std::min(asking, kOverlappingElections);
@@ -115,15 +117,16 @@ Millis Election::draw_delay(uint32_t rank) {
   return first + step_->jitter(kFirstJitter) + time_for_sibling() * rank;
 }
 
-// Returns the extra delay after a failed attempt, normally just jitter. If a better sibling also stands, this replica
-// pauses long enough for the sibling to win. A voter that has voted for one of the two refuses the other for two node
-// timeouts. So without the pause, they could split the votes again and again.
+// Returns the extra delay after a failed attempt, which is normally just jitter.
 Millis Election::draw_retry_delay() {
   if (failed_attempts_ == 0) return Millis(0);
   const Millis pause = 2 * deadline();
   const auto stands_first = [&](const Node* r) {
     return goes_first(*r) && !r->has(kUnreachable) && peers_[*r].stood_at > now() - pause;
   };
+  // Suppose that this replica and a better sibling both stand, and each gets some of the votes. A voter that has voted
+  // for a replica refuses that replica's siblings for two node timeouts, and each new vote restarts that period. If
+  // both candidates kept retrying, the voters would stay divided. So this replica pauses until the sibling can win.
   if (std::ranges::any_of(electable_siblings(), stands_first)) return pause;
   return step_->jitter(kRetryJitter * (1 << std::min(failed_attempts_ - 1, kMaxJitterDoublings)) + disk_time());
 }
@@ -143,8 +146,8 @@ bool Election::is_outrun(const Collecting& attempt) const {
 void Election::end_failed_attempt(const Turn& turn) {
   const auto* attempt = std::get_if<Collecting>(&state_);
   const Micros age = now() - turn.start();
-  // A voter that runs Redis or an older release sends no refusals. If there is such a voter, retry after a fixed time,
-  // or once another node has taken the attempt's epoch.
+  // A voter that runs Redis or an older release refuses silently, so this replica cannot count refusals to see that the
+  // attempt has failed. With such a voter, end the attempt once it is older than `retry`, or sooner if is_outrun().
   if (std::ranges::any_of(*nodes_, [&](const Node* n) {
         return n->version.lacks_healing() && voters_->is_voter(*n) && !n->failed();
       })) {

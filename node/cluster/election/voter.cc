@@ -10,11 +10,13 @@
 
 namespace guccho::cluster {
 
-// True if this node is allowed to vote on the request. If this node votes by a list, the candidate must hold the same
-// list, since majorities of different lists need not overlap. A Redis candidate holds no list, so it gets no vote.
+// True if this node is a voter in the election that the request belongs to.
 bool Election::shares_voters_with(const bus::Header& request) const {
   if (voters_->is_unsure()) return false;
+  // Without a voter list in force, the slot owners vote, as in Redis.
   if (!voters_->votes_by_list()) return is_slot_owner(*self_);
+  // The voters are the nodes on a saved list. The candidate must hold the same list as this node, since majorities of
+  // different lists need not overlap. A Redis candidate holds no list, so it gets no vote.
   return request.own && !voters_->accepted_small_list() && voters_->is_voter(*self_) &&
          voters_->names_our_list(*request.own);
 }
@@ -31,9 +33,9 @@ Status Election::check_request(const Node& candidate, const bus::Header& request
       failures_->has_served_within(primary, candidate, std::chrono::seconds(request.own->needed_silence_s))) {
     return fail("its master has served without it for longer than cluster-replica-validity-factor allows");
   }
-  // After a vote, refuse the other candidates of the same shard for two node timeouts, to await the result. The
-  // candidate that got the vote is refused too, unless it runs Guccho: a Guccho candidate asks in a new epoch only
-  // after giving up its last attempt.
+  // After a vote, this node waits two node timeouts for the result, and meanwhile refuses further requests from that
+  // shard. The exception is a new request from the candidate that got the vote, if that candidate runs Guccho. A Guccho
+  // candidate asks in a new epoch only after it has given up its last attempt, so there is no result to wait for.
   const Peer& shard = peers_[primary];
   const Micros left = shard.voted_at ? *shard.voted_at + 2 * config_.node_timeout - now() : Micros(0);
   if (left > Micros(0) && (shard.voted_for != candidate.id || !candidate.is_guccho())) {

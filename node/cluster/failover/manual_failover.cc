@@ -30,14 +30,14 @@ void ManualFailover::end() {
   step_->changed(Urgency::kNow);
 }
 
-// Pauses this primary's writes for its replica's failover. The workers stay paused for up to twice the failover
-// timeout. If the replica wins just before the timeout, this primary then has time to hear of it before the workers
-// accept writes again.
+// Pauses this primary's writes, so that the replica `sender` can catch up and take over.
 void ManualFailover::on_pause_request(const Node& sender) {
   if (!self_->is_primary() || sender.primary != self_ || recovery_->is_awaiting_takeover() ||
       recovery_->is_asking_replicas())
     return;
   begin(Paused{sender.id});
+  // If the failover times out, tick() resumes the writes. The worker threads, which run the clients' commands, also get
+  // a limit of their own: after twice the timeout, they resume without being told.
   step_->emit(PauseWrites{now() + config_.manual_failover_timeout * 2});
   step_->changed(Urgency::kNow);
   step_->log(LogLevel::kWarning, fmt::format("Manual failover requested by replica {}.", sender.id.view()));

@@ -46,10 +46,11 @@ class ManualFailover : Context {
   Answer handle(const request::TakeoverOnProof& r);
   // Called when a Valkey primary shuts down and has chosen this replica to take over.
   void on_primary_shutdown();
-  // Called for each heartbeat in which a primary that has lost its data asks this replica to take over. Each call
-  // extends the failover's deadline. After a heartbeat without that request, limit_to_timeout() cuts the time left to
-  // at most the manual failover timeout.
+  // Called for each heartbeat in which a primary that has lost its data asks this replica to take over. The first call
+  // begins the failover, and repeated calls extend its deadline.
   void on_takeover_request(bool accepts_loss);
+  // Called for each heartbeat in which the primary does not ask this replica to take over. Undoes any extension of the
+  // deadline, so that at most the manual failover timeout is left.
   void limit_to_timeout() { until_ = std::min<Instant>(until_, now() + config_.manual_failover_timeout); }
 
  private:

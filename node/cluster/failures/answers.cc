@@ -32,26 +32,32 @@ void FailureDetector::note_ping(const Node& peer) {
   await_answer(peer);
 }
 
-// Called when a link opens. If the wait for the peer's answer began with this attempt to connect, cancels the wait, so
-// that the first PING gets a full timeout. An older wait goes on, since an open link is not yet an answer.
+// Called when a link to the peer opens. The time that it takes to connect counts as waiting for the peer's answer.
 void FailureDetector::on_link_open(const Node& peer, Instant attempt_began) {
+  // If this node was not yet waiting when it began to connect, it cancels the wait, so that the first PING gets a full
+  // timeout. A wait from before `attempt_began` goes on, since an open link is not yet an answer.
   if (awaited_since(peer) >= attempt_began) peers_[peer].awaited_since.reset();
 }
 
-// Called when this node resumes its regular PINGs to the peer. If we have ever heard that the peer serves as a primary,
-// assume that it served until now. While we did not ping the peer, it may have served without our hearing of it.
+// Called when this node begins to *watch* the peer, that is, to ping it regularly.
 void FailureDetector::note_watched(const Node& peer) {
+  // Suppose that this node once heard the peer serve as a primary, and then stopped watching it. The peer may have
+  // served ever since, unheard. With the old `served_at`, this node could take a replica's old data for fresh, and vote
+  // for that replica (see has_served_within()). So this node assumes that the peer has served until now.
   if (served_at(peer)) peers_[peer].served_at = now();
 }
 
 void FailureDetector::note_serving(const Node& primary) {
   Peer& peer = peers_[primary];
-  // After a long silence, do not take the first burst of messages as proof that the primary serves. When a partition
-  // heals, the network delivers old messages, even if the primary has died since. A live primary soon sends more.
+  // Suppose that a partition cuts the primary off, and the primary then dies. When the partition heals, the network
+  // still delivers the old messages in which the primary says that it serves. So after a long silence, this node does
+  // not believe the first burst of messages. A live primary soon sends more.
   if (peer.heard_at != Instant{} && now() - peer.heard_at > 2 * config_.node_timeout) {
     peer.stale_until = now() + kStaleBurst;
-    // If we never heard this primary serve, it was elected during the silence. Assume that it last served when the
-    // silence began.
+    // `served_at` may have no date yet, for example because the primary was still a replica when the silence began. The
+    // burst shows that the primary has served, but not when. With no date, has_served_within() could let a replica with
+    // data of any age pass. With the present time, it would age the data of a dead primary's replicas by the whole
+    // silence. So this node takes the start of the silence, when it last knew that the primary was running.
     if (!peer.served_at) peer.served_at = peer.heard_at;
   }
   if (now() < peer.stale_until) return;
@@ -62,8 +68,9 @@ void FailureDetector::note_serving(const Node& primary) {
 
 bool FailureDetector::has_served_within(const Node& primary, const Node& replica, Micros time) const {
   if (served_at(primary)) return now() - *served_at(primary) < time;
-  // Since this process started, the primary has not said that it serves. But if nodes.conf flagged the replica as FAIL,
-  // the primary might have served without the replica. Then assume that the primary served until this process started.
+  // This node has not heard the primary serve since this process started, so it has only nodes.conf to go by. If that
+  // file flagged the replica as FAIL, the primary may have been taking writes that the replica missed. In that case,
+  // this node assumes that the primary served until this process started.
   return peers_[replica].failed_before_start && now() - *step_->started < time;
 }
 
@@ -102,12 +109,12 @@ void FailureDetector::on_sign_of_life(const Node& sender) {
   peers_[sender].only_sends_since.reset();
 }
 
-// Called when this node or another has waited `delay` for an answer. Pings the peer, unless a PING is already
-// unanswered. Then backdates our wait for the peer by up to `delay`, so that our timeout expires sooner. The peer's
-// silence still counts from its last message at the earliest (see silent_since()).
+// Starts this node's timeout for the peer early, because some node has already waited `delay` for a late answer.
 void FailureDetector::ask_now(const Node& peer, Micros delay) {
   if (!peer.is_peer() || !links_->is_open(peer)) return;
   if (!awaited_since(peer)) gossip_->send_ping(peer);
+  // Count the wait as if it had begun up to `delay` ago. This cannot shorten the timeout of a peer that has sent a
+  // message since then, because silent_since() is never earlier than the peer's last message.
   const Instant since = now() - std::min<Micros>(delay, config_.node_timeout / kBelievedShare);
   peers_[peer].awaited_since = std::min(awaited_since(peer).value_or(since), since);
   peers_[peer].is_known_late = true;
@@ -126,8 +133,9 @@ void FailureDetector::spread_late_answer(const Node& peer) {
   const auto delay = std::chrono::floor<Millis>(now() - silent_since(peer));
   const bool is_of_shard = are_of_one_shard(*self_, peer);
   const bool tells = is_slot_owner(peer) && spreads_news_of(peer);
-  // If this node owns slots, it also pings all judges. The answer might be late because this node itself is cut off.
-  // The PINGs start its timeouts now, so it stops serving by the time that the voters can replace it.
+  // The answer may be late because this node itself is cut off. If this node owns slots, it must then stop serving by
+  // the time that the voters can replace it. So it pings the judges now, which starts its timeouts for the judges. On
+  // the flat bus, it does so only if the late peer is a voter or is in this node's shard.
   const bool asks = is_slot_owner(*self_) && (!gossip_->is_flat() || voters_->is_voter(peer) || is_of_shard);
   for (const Node* judge : *nodes_) {
     if (judge == &peer || !voters_->is_judge(*judge)) continue;
@@ -153,16 +161,17 @@ void FailureDetector::on_other_message(const Node& sender, LinkId link) {
     check_only_sends(sender, link);
 }
 
-// Handles a peer that sends messages but does not answer our PINGs. After one timeout we warn the peer, and after two
-// we suspect it. A primary that is warned thus has one timeout to stop serving before our suspicion helps to replace
-// it.
+// Handles a peer that sends messages but does not answer this node's PINGs.
 void FailureDetector::check_only_sends(const Node& sender, LinkId link) {
   Peer& peer = peers_[sender];
   const bool has_paused = now() - std::exchange(peer.asked_us_at, now()) > timeout();
   if (!peer.awaited_since || !sender.is_guccho()) return;
   if (!peer.only_sends_since || has_paused) peer.only_sends_since = now();
   const Micros unanswered = now() - *peer.only_sends_since;
+  // After one timeout, tell the peer that its answers do not arrive. The peer then stops counting this node among the
+  // voters that it reaches. A primary that no longer reaches a majority stops serving.
   if (unanswered > timeout()) links_->send_note(link, sender, {HealthNote::Kind::kNoAnswer, sender.id});
+  // Suspect the peer only after a second timeout, so that a primary has time to stop serving before it is replaced.
   if (unanswered <= 2 * timeout()) return;
   step_->mark(Mark::kOnlySends);
   suspect(sender, "it sends, but does not answer");

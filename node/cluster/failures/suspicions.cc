@@ -81,9 +81,10 @@ void FailureDetector::detect_silence(const Node& peer) {
   const Micros silence = now() - silent_since(peer);
   if (silence > timeout()) return suspect(peer, "no answer within the node timeout");
   if (silence <= timeout_for(peer) || peer.has(kUnreachable)) return;
-  // This node owns slots, and the peer is a voter. If a partition separates them, this node must stop serving before
-  // the voters replace it, so suspect the voter now. Tell no other node until timeout() has passed, since the voter may
-  // only be slow.
+  // The silence is longer than timeout_for(peer), but still within timeout(). That happens only if this node owns
+  // slots, the peer is a voter, and overload has extended timeout(). This node may be cut off, and must then stop
+  // serving before the voters replace it. So it suspects the peer now. But the peer may only be slow, so the suspicion
+  // stays private (neither gossiped nor counted towards FAIL) until timeout() has passed.
   set_state(peer, Suspected{.is_private = true});
   step_->changed(Urgency::kTick);
 }

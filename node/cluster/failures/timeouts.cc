@@ -41,11 +41,7 @@ Micros FailureDetector::repeat_period(Millis shortest) const {
 }
 
 // A long gap between two steps means that this process was suspended. The gap does not count as silence of the peers,
-// since their messages waited in our sockets.
-//
-// Our suspicions become private: they are neither gossiped nor counted. A suspect may have recovered during the gap,
-// while old failure reports about it still wait in our sockets. Those reports and our old suspicion could otherwise add
-// up to a majority, and we would flag a healthy peer as FAIL.
+// since their messages waited in this node's sockets.
 void FailureDetector::begin_step() {
   const Micros gap = now() - std::exchange(last_step_, now()).value_or(now());
   if (gap <= std::max(kMinSuspension, config_.node_timeout / 2)) return;
@@ -53,6 +49,10 @@ void FailureDetector::begin_step() {
   resumed_at_ = now();
   for (const Node* n : *nodes_) {
     Peer& peer = peers_[*n];
+    // Suppose that this node suspected the peer before the gap, and that the peer has recovered since. Old failure
+    // reports about the peer may still wait in this node's sockets. Together with this node's old suspicion, the
+    // reports could make a majority, and flag a healthy peer as FAIL. So the suspicion becomes private: it is neither
+    // gossiped nor counted towards FAIL.
     if (n->pfail()) set_state(*n, Suspected{.is_private = true});
     if (peer.heard_at != Instant{}) peer.heard_at = std::min(now(), peer.heard_at + gap);
     if (peer.awaited_since) peer.awaited_since = n->pfail() ? now() : std::min(now(), *peer.awaited_since + gap);

@@ -102,8 +102,9 @@ void StateFiles::schedule_delayed_writes() {
   save_nodes_conf();
 }
 
-// Returns the other nodes of this shard that follow no known primary. After a restart, the `primary` field of
-// nodes.conf links each replica to its shard. These nodes have no such link, so the state file lists them.
+// Returns the peers in this node's shard that are primaries, or replicas of an unknown primary. nodes.conf stores no
+// shard IDs, so after a restart it shows a peer's shard only by naming the peer's primary. It names no primary for
+// these peers, so the state file lists their IDs.
 std::vector<NodeId> StateFiles::shard_members() const {
   std::vector<NodeId> ids;
   for (const Node* n : *nodes_) {
@@ -117,9 +118,10 @@ std::vector<std::pair<NodeId, NodeId>> StateFiles::shards_to_remember() const {
   for (const Node* n : *nodes_) {
     if (n->is_primary() && !n->owns_slots() && !n->shard_id.is_null()) shards.insert(n->shard_id);
   }
-  // Also save the shard of each primary that this node has voted to replace, until the outcome is known. If this node
-  // restarts and the primary is dead, no heartbeat of the primary will tell us its shard ID. This node would then have
-  // to assume that its vote could replace any primary.
+  // Suppose that this node votes to replace a dead primary, and restarts before it hears the outcome. The saved vote
+  // names the dead primary, which sends no heartbeat that would tell its shard ID. This node could then have to assume
+  // that the vote threatens the primary of every shard (see Acceptor::is_against()). So the shard is saved for as long
+  // as the vote is open.
   for (const bus::OpenVote& vote : acceptor_->votes()) {
     if (const Node* n = nodes_->find(vote.primary); n != nullptr && !n->shard_id.is_null()) shards.insert(n->shard_id);
   }
@@ -184,13 +186,15 @@ void StateFiles::end_step() {
                        self_->config_epoch > before_step_.config_epoch ||
                        (self_->is_primary() && !before_step_.is_primary);
   require(!commits || due_.nodes_conf, "a vote, an epoch and a promotion are saved in their own step");
-  // The order matters, since the process may crash between the two writes. A promotion writes the state file first, so
-  // that the new role is never on disk without its data generation. Any other step writes nodes.conf first, so that a
-  // voter list is never on disk without the epoch that came with it.
+  // The process may crash between the two writes, so their order matters.
   const bool is_promoted =
       std::ranges::any_of(step_->promises, [](const Effect& e) { return std::holds_alternative<PromoteSelf>(e); });
+  // A promotion puts the new role in nodes.conf, and the *data generation* (the ID of this node's data) in the state
+  // file. The role must never be on disk without the generation, so the state file goes first.
   if (due_.state_file && is_promoted) write_state_file();
   if (due_.nodes_conf) write_nodes_conf();
+  // In all remaining steps the state file goes last. It may hold a new voter list, which must never be on disk without
+  // the epoch that came with the list. That epoch is in nodes.conf.
   if (due_.state_file && !is_promoted) write_state_file();
   if (!step_->fx.persist.empty()) delay_.note_save(now());
   if (due_.blocks) step_->fx.after_persist.mark_claim();

@@ -36,8 +36,9 @@ class StateFiles : Context {
   // Called when this node learns a fact that another node has already saved. The write to nodes.conf can wait, since
   // after a crash this node would learn the fact again.
   void note_news();
-  // Rewrites the state file within a second, to drop entries such as finished votes and moves. Also writes nodes.conf,
-  // which holds their outcome. Otherwise a crash could leave neither the entry nor the outcome on disk.
+  // Rewrites the state file within a second, to drop records that are no longer needed, such as a vote in a finished
+  // election. The election's outcome is in nodes.conf, so that file is written too. If the state file were written
+  // alone, a crash could leave a disk that shows neither the vote nor its outcome.
   void prune_state_file_later() { due_.pruning = due_.later = true; }
   void note_ended_move();
 

@@ -18,8 +18,9 @@ constexpr size_t kMaxQuestions = 16;
 
 bool Gossip::is_worth_an_entry(const Node& node) const {
   if (!node.is_peer()) return false;
-  // A node has no address if another node has answered in its place. Gossip about it only if it owns slots and is
-  // marked FAIL: a peer that has missed the FAIL message needs our failure report to mark the node FAIL too.
+  // A node is flagged NOADDR when a process with a different ID answers at its address. Such a node is worth an entry
+  // only if it owns slots and is marked FAIL. A receiver that has missed the FAIL message needs the entry as a failure
+  // report, so that it can mark the slot owner FAIL too.
   if (node.has(bus::kFlagNoAddr)) return node.failed() && node.owns_slots();
   return links_->has_link(node) || node.owns_slots();
 }
@@ -72,8 +73,9 @@ Gossip::Entries Gossip::choose_entries(const Node* to) {
   return entries;
 }
 
-// Adds a few slot owners to a MEET. A receiver that knows one of them can tell that this node is from the receiver's
-// own cluster, and so does not refuse the MEET as coming from a rival cluster.
+// Adds a few slot owners to a MEET. A receiver refuses the MEET of an unknown node if both sides know an owner of the
+// same slots but have no node in common, since that indicates two separate clusters. The added entries let a receiver
+// in this node's own cluster find a node in common.
 void Gossip::add_slot_owners(Entries& entries) {
   const size_t limit = entries.size() + kMinEntries;
   for (const Node* n : *nodes_) {
@@ -89,9 +91,10 @@ void Gossip::add_answers(const bus::PingBody& ping, Entries& entries) {
   }
 }
 
-// Adds some FAIL nodes to a PING, so that the receiver replies with the addresses that it has for them. A FAIL node
-// might be running again at a new address. Normally that node would contact us, but it cannot if our address has
-// changed too. Only a third node can then bring the two together.
+// Adds some FAIL nodes to a PING, so that the receiver replies with the addresses that it has for those nodes. Suppose
+// that a FAIL node runs again at a new address. Normally it would connect to this node. But if this node's address has
+// changed too, each has only the outdated address of its counterpart. So this node must learn the new address from a
+// third node.
 void Gossip::add_questions(Entries& entries) {
   if (!is_flat_) return;
   const size_t limit = entries.size() + kMaxQuestions;

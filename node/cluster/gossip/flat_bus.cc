@@ -37,10 +37,11 @@ class Digest {
   uint64_t value_ = 0xcbf29ce484222325ULL;
 };
 
-// Hashes the node's role and related facts, which all peers should agree on. For a FAIL node, hashes only the ID. A
-// peer that has missed news of a FAIL node cannot ask that node, so the peer's digest would otherwise keep differing.
+// Hashes the node's role and related facts, which all peers should agree on.
 Digest digest_of_state(const Node& node, ReplOffset offset) {
   Digest digest(node);
+  // A peer that has missed news of a FAIL node cannot catch up by pinging that node. If the hash covered such news, the
+  // peer's digest would keep differing. So the hash covers only the ID.
   if (node.failed()) return digest;
   if (node.is_primary()) return digest.add(node.config_epoch.value).add(node.slot_count);
   // CLUSTER SLOTS omits a replica whose offset is zero, so all nodes must learn when the offset stops being zero.
@@ -69,17 +70,18 @@ void Gossip::update_watch(const Node& peer) {
   if (!std::exchange(peers_[peer].is_watched, must_watch(peer)) && is_watched(peer)) failures_->note_watched(peer);
 }
 
-// Returns the time of the next PING to the peer: normally half a timeout after the peer's last answer. On the flat bus,
-// a voter and a non-voter of different shards share one exchange. A PING from the peer tells us as much as an answer
-// would, so any message from the peer postpones our PING. Each side still pings at least every two timeouts, to test
-// its own outbound link.
+// Returns the time of the next PING to the peer: normally half a timeout after the peer's last answer.
 Instant Gossip::ping_due_after(const Node& peer, Instant answered_at) const {
   const Millis half = failures_->timeout_for(peer) / 2;
+  // On the flat bus, a voter and a non-voter of different shards do not both need to ping. A single PING and its PONG
+  // show each side that its counterpart is alive.
   const bool shares_exchange = is_flat_ && is_quiet_ && !peer.has(kUnreachable) &&
                                voters_->is_voter(*self_) != voters_->is_voter(peer) && !are_of_one_shard(*self_, peer);
   if (!shares_exchange) return answered_at + half;
   // The non-voter pings a little earlier than the voter would, so that their PINGs do not cross.
   const Millis silence = voters_->is_voter(peer) ? half * 4 / 5 : half;
+  // Any message from the peer postpones this node's PING. But only a PING tests this node's outbound link, so the PING
+  // is due at the latest two timeouts after the last answer.
   return std::min(std::max(answered_at, failures_->heard_at(peer)) + silence, answered_at + 2 * failures_->timeout());
 }
 
@@ -173,8 +175,9 @@ void Gossip::on_heartbeat(const Node& sender, const bus::Message& m) {
   if (!is_flat_) return;
   if (told) membership_->on_digests(sender);
   links_->end_pause(sender);
-  // If an unwatched peer pings us, ping it back, unless we have done so recently. The peer might be testing a link that
-  // it suspects is broken. The same fault could have broken our outbound link, and only our own PING would show that.
+  // This node sends no regular PINGs to an unwatched peer, so its outbound link to that peer can break unnoticed. A
+  // PING from such a peer may mean that the peer suspects a network fault, which could have broken both directions. So
+  // this node tests its own link by pinging back, unless it has pinged the peer recently or still awaits an answer.
   const bool is_untested =
       !failures_->awaited_since(sender) && now() - failures_->last_ping_at(sender) > failures_->timeout();
   if (m.header.type == bus::MessageType::kPing && !is_watched(sender) && is_untested) send_ping(sender);

@@ -24,8 +24,9 @@ bus::Extensions Gossip::extensions_for(const Node* to) const {
   bus::Extensions x;
   if (to == nullptr) return x;
   const Announce& a = config_.announce;
-  // A peer announces its host name in an extension. So if we know the peer's host name, the peer understands
-  // extensions. Unlike `takes_extensions`, the host name survives a restart of this node, in nodes.conf.
+  // `takes_extensions` is not saved, so it is false after this node restarts, until `to` sends a message. But the host
+  // name of `to` is saved in nodes.conf. A host name is announced in an extension, so a known host name also shows that
+  // `to` understands extensions.
   if ((to->takes_extensions || to->is_guccho() || !to->hostname.empty()) && !a.hostname.empty())
     x.hostname = a.hostname;
   if (to->takes_shard_id || to->is_guccho() || to->version.is_valkey()) {

@@ -1,8 +1,9 @@
 // A primary asks the voters to store its in-sync set, and a voter answers.
 //
-// A voter votes only for a replica that is in the newest set that the voter knows. After the vote, the voter refuses
-// any set without that replica, until it learns who won. Any two majorities share a voter, so a replica cannot be both
-// removed from the set and elected.
+// A replica must never be both dropped from the set and elected. Each decision needs a majority, so some voter is asked
+// for both, and that voter agrees only to the request that comes first:
+// - If the set without the replica comes first, the voter refuses to vote for the replica.
+// - If the vote comes first, the voter refuses to confirm that set until it learns how the election ended.
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
@@ -62,8 +63,9 @@ void InSyncReplicas::pursue() {
   round.ask_again_at(now() + failures_->repeat_period(kAskForSetAgain));
   for (const Node* n : *nodes_) {
     if (n == self_ || (!voters_->is_voter(*n) && n->primary != self_)) continue;
-    // Until a majority agrees, ask even the voters that have accepted. An acceptance does not count while an election
-    // may have replaced the voter that sent it. Later answers can tell this primary how that election ended.
+    // Until the round is won, ask again even a voter that has accepted. Suppose that the voter is a primary, and its
+    // replica has stood for election. The voter may have lost its slots, and with the slots its vote. So Round::count()
+    // leaves the acceptance out until this node learns how that election ended. A later answer can bring that news.
     if (!is_round_won_ || !round.has_accepted(n->id)) links_->send_claim(*n, bus::ClaimBody::Step::kAskRoster);
   }
 }

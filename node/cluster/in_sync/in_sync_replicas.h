@@ -57,9 +57,11 @@ class InSyncReplicas : Context {
   // Returns true if this replica's primary has an in-sync set that does not list this replica.
   bool is_left_out() const;
   bus::Standing own_standing() const;
-  // Returns an in-sync set entry for this replica's primary. This replica's vote request carries a provisional set with
-  // only this entry. If this replica wins, that set becomes its first in-sync set. So the old primary can be elected
-  // again if this replica goes down right after the election.
+  // Returns the in-sync set entry for this node's primary, which this node sends with its request for votes.
+  //
+  // Suppose that this node wins and goes down at once, before it has proposed an in-sync set. It has acknowledged no
+  // write yet, so the old primary still has every acknowledged write and should be electable. So the request carries a
+  // *provisional* set that lists only the old primary. The voters use that set until this node proposes a real set.
   InSyncSet::Entry entry_of_primary() const;
   void ask_for_missed_set();
   // Returns the in-sync replicas to report, or nullopt if the shard has no set.
@@ -73,8 +75,9 @@ class InSyncReplicas : Context {
   struct Awaited {
     InSyncSet::Entry entry;
     uint64_t since_version = 0;  // the first version of `rule_` that waits for this replica
-    // The log's end offset at the time that replies began to wait for this replica. Once the replica reaches this
-    // offset, it has every write that was acknowledged without it.
+    // The offset that the replica must reach before an in-sync set may list it. This is where the log ended when
+    // replies began to wait for the replica. Up to this offset, a write may have been acknowledged before it reached
+    // the replica.
     std::optional<ReplOffset> needs;
     ReplOffset received;
     Instant progress_at{};

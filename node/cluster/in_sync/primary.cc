@@ -97,10 +97,11 @@ bool InSyncReplicas::drops_running_replica(const InSyncSet& set, const Entries& 
   });
 }
 
-// Returns true if this primary is allowed to drop a running replica from the in-sync set. Replicas sync through this
-// primary's client port, so the replica might lag only because that port is closed. The replica must then stay
-// electable, so peers first probe the port. The drop is allowed as soon as a peer connects, or else after the replica
-// has had time to take over.
+// Returns true once the check of this node's client port is over. The check delays dropping a running replica.
+//
+// Replicas sync through the client port. Suppose that this port is closed while the bus still works. Then a healthy
+// replica falls behind, and clients cannot connect either. The replica should take over, but a dropped replica cannot
+// be elected. So this node first asks the judges (the nodes that decide on FAIL) to probe the port.
 bool InSyncReplicas::check_own_port() {
   if (primary_.port_check_until) return now() >= *primary_.port_check_until;
   bool has_asked = false;
@@ -111,19 +112,25 @@ bool InSyncReplicas::check_own_port() {
     links_->send_note(*n, {HealthNote::Kind::kProbePorts, self_->id});
     has_asked = true;
   }
+  // Wait long enough for the probes and for a takeover, and then allow the drop anyway. If a judge connects,
+  // on_port_open() ends the wait early. If no judge could be asked, there is nothing to wait for.
   primary_.port_check_until = now() + (has_asked ? failures_->probe_timeout() + config_.node_timeout : Millis(0));
   return !has_asked;
 }
 
-// True if a majority of the voters has recently reached this primary's bus port. This is checked before a replica is
-// dropped. If the port were closed, the voters could store a set without the replica, but their answers would never
-// arrive. This primary could then acknowledge nothing, and the replica could not be elected.
+// Returns true if a majority of the voters has recently sent a message to this node's bus port. Dropping a running
+// replica waits for that.
+//
+// Suppose that the bus port is closed, but this node can still send. The voters would store the set without the
+// replica, so the replica could no longer be elected. Their confirmations go to the closed port, so this node could
+// acknowledge no write either. The shard would be stuck.
 bool InSyncReplicas::check_voters_get_through() {
   Tally heard = voters_->tally();
   for (const Node* n : *nodes_) {
     if (n == self_ || now() - failures_->heard_inbound_at(*n) < config_.node_timeout / 2) heard.add(*n);
   }
   if (heard.is_majority()) return true;
+  // Query the voters, so that each has a reason to send a message to the bus port.
   if (now() < primary_.query_at) return false;
   primary_.query_at = now() + failures_->repeat_period(kMarkPeriod);
   for (const Node* n : *nodes_) {
@@ -143,8 +150,9 @@ void InSyncReplicas::update_set() {
   if (!drops) primary_.port_check_until.reset();
   if (last != nullptr && last->members == entries) return;
   if (!files_->can_save() || (is_first && keep_gathering(entries))) return;
-  // Propose a set only while a majority of the voters is reachable. A set that only a minority has stored releases no
-  // client replies. But that minority would refuse to vote for a replica that the set omits, even a good one.
+  // Propose a set only while a majority of the voters is reachable. Suppose that this node is cut off with a minority,
+  // and drops a healthy replica on the far side. No reply is released, since that takes a majority. But the voters of
+  // the minority store the set, and would later refuse to vote for a replica that has every acknowledged write.
   if (availability_->is_confirming_presence() || !voters_->reaches_quorum()) return;
   if (drops && !(check_own_port() && check_voters_get_through())) return;
   for (Awaited& a : primary_.awaited) a.was_listed |= lists(entries, a.entry);

@@ -28,10 +28,10 @@ void Incarnations::accept_process(const Node& peer, uint32_t incarnation) {
   nodes_->forget_history(peer);
 }
 
-// Rejects the process that sent `e`, because we have accepted another process under the same node ID. Also pings the
-// accepted process, to find out whether that one still runs.
+// Rejects the process that sent `e`, because this node has accepted a different process under the same node ID.
 void Incarnations::reject(const Node& sender, const MessageReceived& e) {
   const bus::Header& h = e.message->header;
+  // The accepted process may have ended. Ping it, so that still_answers() can find out.
   if (!failures_->awaited_since(sender)) gossip_->send_ping(sender);
   const bool wants_answer = h.type == bus::MessageType::kPing || h.type == bus::MessageType::kMeet;
   if (!wants_answer || !sender_version(h).knows_histories()) return;
@@ -40,12 +40,12 @@ void Incarnations::reject(const Node& sender, const MessageReceived& e) {
   links_->send_message(e.link, std::move(rejection));
 }
 
-// True if the process that this node accepts as `peer` still answers. Once the process has answered on the open link,
-// it counts as silent only if its last answer is old and a PING to it is overdue. An old answer alone proves nothing:
-// in a large cluster, this node might not have pinged the peer for a long time.
+// True if the process that this node accepts as `peer` has answered on the open link, and has not fallen silent since.
 bool Incarnations::still_answers(const Node& peer) const {
   const std::optional<Instant> answered_at = peers_[peer].answered_at;
   if (!links_->is_open(peer) || !answered_at) return false;
+  // An old answer alone does not show silence: in a large cluster, this node may not have pinged the peer for a long
+  // time. So the process counts as silent only if a PING to it is overdue as well.
   const bool is_overdue = now() - failures_->awaited_since(peer).value_or(now()) > config_.node_timeout / 4;
   return !is_overdue || now() - *answered_at <= config_.node_timeout;
 }
@@ -82,8 +82,9 @@ bool Incarnations::admits_process(const Node& sender, const MessageReceived& e) 
     peer.answered_at = now();
     peer.rejected_us_at.reset();
   }
-  // While this process is a duplicate, it handles only PINGs and PONGs. After two node timeouts it ignores PINGs too. A
-  // peer that has accepted this process then gets no answers, and so becomes free to accept the original process.
+  // A duplicate handles only PONGs and, for its first two node timeouts, PINGs. Suppose that most peers have accepted
+  // the original process, but this sender has accepted the duplicate. The sender rejects the original for as long as
+  // the duplicate answers its PINGs. So a lasting duplicate stops answering, which lets the sender accept the original.
   return !is_duplicate() || h.type == bus::MessageType::kPong ||
          (h.type == bus::MessageType::kPing && !is_lasting_duplicate());
 }
@@ -113,10 +114,11 @@ void Incarnations::review() {
                          self_->id.view()));
 }
 
-// Detects writes that were lost with a duplicate process. A primary freezes, and its peers accept a duplicate in its
-// place. The duplicate takes writes and exits. The primary resumes and knows nothing of those writes, but the peers
-// have seen them in the duplicate's history. So this node compares the sender's history with the history of the
-// previous process under the same ID. If the sender lacks writes, this node tells the sender.
+// Warns the sender when the former process under the same node ID had writes that the sender lacks.
+//
+// Suppose that a primary freezes, and this node accepts a duplicate in its place. The duplicate takes writes and exits.
+// Then the primary resumes, and this node accepts the primary again. The primary cannot know of the lost writes. But
+// this node has kept the history that the duplicate last reported, and can compare the two histories.
 void Incarnations::compare_with_former_process(const Node& sender) {
   Peer& peer = peers_[sender];
   const bool has_settled_data = sender.told.root.name != TimelineName();
@@ -132,9 +134,11 @@ void Incarnations::compare_with_former_process(const Node& sender) {
       sender, {HealthNote::Kind::kDuplicateWrote, sender.id, std::chrono::ceil<Millis>(now() - peer.former_told_at)});
 }
 
-// Called when a peer reports that a duplicate took writes under this node's ID. Records those writes as lost. Several
-// peers report the same duplicate, so the reports after the first are ignored.
+// Called when a peer reports that a duplicate took writes under this node's ID. Records those writes as lost.
 void Incarnations::on_duplicate_wrote(const HealthNote& note) {
+  // The peer last heard the duplicate's history `note.delay` ago. The report counts only if this process already ran at
+  // that time. Several peers report the same duplicate, so a report is ignored if this node has recorded a loss since
+  // that time.
   const bool ran_beside_it = now() - note.delay > step_->started;
   if (!ran_beside_it || !self_->owns_slots() || copy_->last_loss().at >= step_->wall - note.delay) return;
   step_->log(LogLevel::kWarning,

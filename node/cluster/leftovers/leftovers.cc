@@ -31,13 +31,13 @@ SlotSet Leftovers::unproven_among(const SlotSet& slots) const {
   return unproven -= proven_;
 }
 
-// Records that the move of these slots has ended. This record (the proof) allows this node to delete their keys. It
-// must not reach the disk before nodes.conf has the new owner, or a restart would find a proof for this node's own
-// slots.
+// Records a *proof* for each of `slots`: a saved permission to delete the slot's keys, because a move has ended.
 void Leftovers::note_ended_move(const SlotSet& slots) {
   if (slots.empty()) return;
   proven_ |= slots;
   remains_ |= slots;
+  // This saves the proofs together with nodes.conf. Suppose that only the proofs were saved, and this node crashed. The
+  // old nodes.conf could then list this node as the owner of slots whose keys it has permission to delete.
   files_->note_ended_move();
 }
 
@@ -84,29 +84,31 @@ void Leftovers::on_event(const DatasetLoaded& e) {
   keep_as_spare(unproven);
 }
 
-// Withdraws the permission to delete keys (the proof) for each slot that this node now owns. If this node has become a
-// replica, withdraws all proofs: they were about the keys that it held as a primary, not about those that it now
-// replicates.
+// Withdraws each proof (a permission to delete a slot's keys) that now covers keys which this node must keep.
 void Leftovers::withdraw_stale_proofs() {
+  // A replica's keys come from its primary. The proofs were about the keys that this node held before it was a replica.
   if (self_->is_replica()) return withdraw_proof(SlotSet(proven_));
   if (const auto owned = slots_->of(*self_)) withdraw_proof(*owned);
 }
 
-// Drops the spare keys, which this node kept in case it gets their slots back. It first waits for a period in which no
-// primary is silent. If this node had been replaced, it would hear of its successor in that time and become a replica.
+// Drops the *spare* keys after a wait. These are keys that this node has kept in case it gets their slots back.
 void Leftovers::tick() {
   if (spare_.empty()) return;
   if (self_->is_replica()) return spare_.clear();
+  // Suppose that this node has been replaced, and has not yet heard from its successor. This node will then become a
+  // replica, and should keep its data whole until the sync. Any silent primary could be that successor, so the wait
+  // starts again while a primary is silent.
   if (slots_->has_silent_primary()) spare_since_ = now();
   if (now() - spare_since_ >= kSpareTime + 2 * config_.node_timeout)
     drop_keys(foreign_among(std::exchange(spare_, {})));
 }
 
-// Drops the keys of the slots in `to_drop_`, but only once this node knows that it has the shard's newest data. Until
-// then, this node may still have to become a replica. If it had deleted keys, it would then need a full sync.
+// Withdraws stale proofs, and drops the keys that drop_later() has queued.
 void Leftovers::review() {
   if (step_->changes.has_topology() || (self_->is_replica() && files_->will_save_state_file())) withdraw_stale_proofs();
   if (self_->is_replica()) to_drop_.reset();
+  // Wait until this node has decided to serve its data. A restarted primary may find that a replica has newer data, and
+  // then becomes a replica itself. If this node had deleted keys by then, it would need a full sync.
   if (to_drop_ && recovery_->has_settled_data()) drop_keys(foreign_among(*std::exchange(to_drop_, std::nullopt)));
 }
 

@@ -1,15 +1,16 @@
 // Decides what happens to the keys that a primary holds in *foreign* slots, which are slots that other nodes own.
 // docs/internals/deletions.md has the design.
 //
-// States:    a foreign slot is *proven* if a move has shown that the slot's owner has the keys. The record of that fact
-//            is the slot's *proof*.
-//            To *drop* keys means to delete them if their slot is proven, and otherwise to set them aside in a file.
-//            Some foreign keys are not dropped at once, because this node may own their slots again. These keys are
-//            *spare*. After the wait below, they are dropped in the same way.
+// A *proof* is a saved permission to delete the keys of a foreign slot. A move gives the proof, by showing that the
+// slot's owner has the keys. To *drop* a slot's keys is to delete the keys if the slot has a proof, and to set the keys
+// aside in a file if it has no proof.
+//
+// States:    a foreign slot is *proven* while it has a proof. Its keys are *spare* while this node delays dropping the
+//            keys, because it may get the slot back.
 // Messages:  none.
-// Saved:     the state file keeps a proof even after the keys are deleted, since older data files may bring the keys
-//            back. A proof is withdrawn when the slot can get new keys on this node.
-// Waits:     spare keys are dropped after all primaries have answered for 5 s plus two node timeouts.
+// Saved:     the proofs, in the state file. A proof stays after the keys are deleted, since a restart from older data
+//            files can bring the keys back. It is withdrawn when the slot can get new keys on this node.
+// Waits:     spare keys are dropped once no primary has been silent for 5 s plus two node timeouts.
 #pragma once
 
 #include <optional>

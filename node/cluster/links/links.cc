@@ -13,9 +13,9 @@ namespace {
 
 constexpr Millis kMinReconnectPause{100};  // as in Redis
 constexpr Millis kMaxReconnectPause{1000};
-// In a large cluster, the pause between attempts to connect to a FAIL node can grow to this value times the number of
-// nodes. Every member makes such attempts, so their total rate would otherwise grow with the cluster. A near node
-// (Gossip::is_near()) keeps kMaxReconnectPause as its limit.
+// Every member keeps trying to connect to a FAIL node. With a fixed pause, the total rate of attempts would grow with
+// the cluster. So the limit of the pause is this value times the number of nodes, if that exceeds kMaxReconnectPause.
+// For a near node (see Gossip::is_near()), the limit is always kMaxReconnectPause.
 constexpr Millis kPausePerMember{10};
 constexpr Millis kMinHostnamePeriod{1000};
 
@@ -133,13 +133,16 @@ Instant Links::hostname_due_at(const Node& node) const {
   return std::max(*failures_->awaited_since(node) + config_.node_timeout, peers_[node].hostname_tried_at + period);
 }
 
-// Returns the time at which the link counts as stuck and is replaced. A healthy peer seems silent if the link to it is
-// broken. So we replace the link after half a timeout of silence, which lets the peer answer before we suspect it.
+// Returns the time at which the link counts as stuck and is replaced.
 Instant Links::stuck_at(const Node& node) const {
   if (!has_link(node) || (is_open(node) && !failures_->awaited_since(node))) return Instant::max();
   const Millis timeout = failures_->timeout();
+  // Each attempt to connect gets a full timeout, and so does each newly opened link.
   const Instant old_enough = peers_[node].since + timeout;
   if (!is_open(node)) return just_after(old_enough);
+  // The peer may be healthy, and only the link broken. So replace the link after half a timeout of silence, which
+  // leaves the peer time to answer before this node suspects it. If the peer sends messages but does not answer the
+  // PING, replace the link after a full timeout.
   const Instant overdue =
       std::min(*failures_->awaited_since(node) + timeout, failures_->silent_since(node) + timeout / 2);
   return just_after(std::max(old_enough, overdue));

@@ -50,10 +50,10 @@ bus::Header Links::make_header(bus::MessageType type, const Node* to) const {
                 .cluster_ok = availability_->is_serving(),
                 .own = make_own_header(to)};
   if (&primary != self_) h.primary = primary.id;
-  // While this node waits for votes, its heartbeats to a peer of release 0.1.0 carry the epoch from before the
-  // election. Such a peer might hear that we have won, and only then read this heartbeat, which still calls us a
-  // replica. The peer would take our new slots away again, unless it can tell that the heartbeat is outdated. Newer
-  // releases tell that from the `stands` flag, but 0.1.0 looks only at the epoch.
+  // Suppose that this node sends a heartbeat while it waits for votes, and then wins. The heartbeat still calls this
+  // node a replica. If `to` hears of the win first and reads the heartbeat afterwards, `to` must see that the heartbeat
+  // is outdated, or it would take this node's new slots away. Newer releases see that from the `stands` flag. Release
+  // 0.1.0 looks only at the epoch, so it gets an epoch below the election's.
   const bool is_heartbeat = type == bus::MessageType::kPing || type == bus::MessageType::kPong;
   if (election_->awaits_votes() && is_heartbeat && to != nullptr && to->is_guccho() && to->version.lacks_claims()) {
     h.current_epoch = CurrentEpoch(election_->epoch().value - 1);

@@ -57,9 +57,9 @@ void Membership::on_header(const Node& sender, const bus::Header& h) {
   node.takes_extensions |= (h.message_flags & bus::kMessageExtensions) != 0;
   const PeerVersion version = sender_version(h);
   if (std::exchange(node.version, version) != version) step_->changed(Urgency::kTick);
-  // `h.own` is the Guccho part of the header. A peer that has just restarted does not know yet that this node runs
-  // Guccho, so the peer leaves the voter fields empty and sets `meant` to false. Do not let those empty fields
-  // overwrite the values that we have.
+  // `h.own` is the part of the header that only Guccho nodes send. The sender fills in the fields about voters, and
+  // sets `meant`, only if it knows that this node runs Guccho too. A sender that has just restarted does not know that
+  // yet, so this node keeps the values that it stored earlier. A header without `h.own` clears the stored values.
   const bus::OwnHeader own = h.own.value_or(bus::OwnHeader());
   if ((own.meant || !h.own) && std::exchange(node.own, own) != own) step_->changed(Urgency::kTick);
   if (std::exchange(node.offset, h.offset) != h.offset) step_->changed(Urgency::kRefresh);
@@ -77,8 +77,9 @@ void Membership::on_names(const Node& sender, const bus::Extensions& x) {
     step_->changed(Urgency::kTick);
   }
   if (x.shard_id) {
-    // The first time that a Valkey peer sends its shard ID, send ours back at once. Without our shard ID, the peer
-    // would mistake a failover in our shard for a slot move.
+    // Suppose that a replica of this node's shard takes over its primary's slots. A Valkey peer compares the shard IDs
+    // of the two nodes to tell such a failover from a slot move. So the first time that a Valkey peer sends its shard
+    // ID, this node pings back at once to deliver its own.
     if (!std::exchange(node.takes_shard_id, true) && node.version.is_valkey()) gossip_->send_ping(node);
     if (std::exchange(node.shard_id, *x.shard_id) != *x.shard_id) {
       step_->changed(Urgency::kTick);
@@ -150,14 +151,15 @@ void Membership::update_address(const Node& sender, const MessageReceived& e) {
   }
 }
 
-// Called when a node with another ID answers at `node`'s address. Closes the link. Also clears the address, unless the
-// link was opened by host name. Gossip or a PING from `node` can supply a new address later.
+// Called when `stranger` answers on the link that this node opened to `node`. Closes the link.
 void Membership::on_stranger_at_address(const Node& node, const NodeId& stranger) {
   step_->log(LogLevel::kDebug,
              fmt::format("At the address of node {}, a PONG came from node {}", node.id.view(), stranger.view()));
   const bool was_by_hostname = links_->is_by_hostname(node);
   links_->close(node);
+  // A link that was opened by host name says nothing about the stored IP address, so that address stays.
   if (was_by_hostname) return;
+  // The stored address now belongs to `stranger`. Gossip or a PING from `node` can supply a new address later.
   nodes_->change_flags(node, 0, bus::kFlagNoAddr);
   nodes_->edit(node).address = {};
   nodes_->edit(node).ports_confirmed = false;

@@ -14,8 +14,8 @@
 
 namespace guccho::cluster {
 
-// True if this node serves alone, outside any cluster. That requires epoch 0. A higher epoch shows that the node has
-// had contact with a cluster, even if that was before a restart.
+// True if this node is *lone*: it serves all slots by itself, outside any cluster. Contact with a cluster can raise the
+// current epoch above 0, and the epoch is saved. So the test of the epoch also covers contact before a restart.
 bool Membership::is_lone() const {
   return config_.may_be_lone && !was_member_ && nodes_->size() == 1 && slots_->assigned() == 0 &&
          acceptor_->current_epoch().value == 0;
@@ -42,13 +42,15 @@ bool Membership::may_refuse() const {
   return has_keys_alone() || uses_databases() || config_.acknowledge_replica || slots_->assigned() != 0;
 }
 
-// Returns an error if the sender of `h` must not join. `after_its_meet` is true in this case: the sender sent us a
-// MEET, we accepted the MEET and sent a PING back, and `h` is the header of the answer to that PING.
+// Returns an error if the sender of `h` must not join this node. `after_its_meet` is true if the sender began the
+// handshake with a MEET, this node then sent a PING, and `h` is the header of the sender's answer to that PING.
 Status Membership::check_joiner(const bus::Header& h, bool after_its_meet) const {
   const bool has_other_shard = h.primary ? *h.primary != self_->id : h.slots != nullptr && !h.slots->empty();
   const bool knows_owners = h.cluster_ok || h.primary || (h.own && h.own->has_data);
-  // A sender that knows a slot owner normally counts as having data. But an empty sender learns of our slots when we
-  // answer its MEET. After that, the owner that the sender knows might just be this node.
+  // A sender that knows the owner of any slot counts as having data, since its cluster may hold keys. There is an
+  // exception. Suppose that an empty sender sends a MEET while this node has assigned slots. This node's answer tells
+  // the sender about those slots, so the sender's next header says that it knows an owner. In that case the sender
+  // counts as having data only if it owns slots itself or replicates a third node.
   const bool knows_this_node = after_its_meet && slots_->assigned() != 0;
   const bool has_data = has_other_shard || (knows_owners && !knows_this_node);
   if (has_keys_alone() && !copy_->is_loaded())
@@ -113,10 +115,15 @@ void Membership::report_rival_cluster(std::string_view node) {
                          node));
 }
 
-// Called for a PING from an unknown node. If the sender lists this node as a member, this node might be one that has
-// lost its nodes.conf and its data. This node then stops serving alone, so that clients do not read an empty database.
+// Called for a PING from an unknown sender.
+//
+// Suppose that a cluster member loses its nodes.conf and its data, and restarts. It comes up as a lone node, and would
+// serve an empty database to the cluster's clients. Its former peers still ping its address. So a lone node takes a
+// PING from an unknown sender as a sign of such a loss, and stops serving.
 void Membership::on_strangers_ping(const bus::Header& h) {
+  // A PING is no such sign if its sender is still in a handshake with this node, or is the node that was last refused.
   if (!is_lone() || (h.own && h.own->in_handshake) || h.sender == last_refused_) return;
+  // is_lone() requires epoch 0, so a saved epoch of 1 ends the lone state, even across a restart.
   acceptor_->observe_epoch(CurrentEpoch(1));
   files_->must_save();
   step_->log(LogLevel::kWarning,

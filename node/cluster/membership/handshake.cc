@@ -17,8 +17,8 @@ bool Membership::disputes_slots_of(const Node& node) const {
   return handshake != nullptr && handshake->is_disputed;
 }
 
-// True if a handshake that would accept the node `expected` is under way with this address. A handshake that waits for
-// a different ID does not count, since it ends as soon as `expected` answers.
+// True if a handshake with `address` is under way, and that handshake accepts either any ID or the ID `expected`. A
+// handshake that demands a different ID does not count: it fails if the node `expected` answers at the address.
 bool Membership::has_handshake_with(const Address& address, const NodeId& expected) const {
   return std::ranges::any_of(*nodes_, [&](const Node* n) {
     const auto* handshake = std::get_if<Handshake>(&peers_[*n].state);
@@ -97,8 +97,9 @@ bool Membership::on_handshake_answer(const Node& node, const MessageReceived& e)
   take_slots_for_keys();  // Repeat the call from begin_handshake(): the data may still have been loading then.
   if (handshake.opening == Handshake::Opening::kAskWhoAnswers && node.has(bus::kFlagMeet)) {
     handshake.opening = Handshake::Opening::kIdentified;
-    // Refuse the peer if it belongs to another cluster whose slots overlap ours. Only a peer on an older release needs
-    // this check here. A peer on a newer release makes the same check when it gets our MEET.
+    // A peer on a recent release checks for a rival cluster (see admission.cc) when it gets this node's MEET. A peer
+    // that fails knows_histories() lacks that check and would accept the MEET. So this node makes the check for such a
+    // peer, before it sends the MEET.
     if (!sender_version(h).knows_histories() && is_from_rival_cluster(*e.message)) return give_up();
     handshake.is_disputed = known == nullptr && disputes_slots(h) && !has_node_in_common(*e.message);
     gossip_->send_heartbeat(node, bus::MessageType::kMeet);
@@ -128,8 +129,11 @@ void Membership::complete_handshake(const Node& node, const bus::Header& h) {
   step_->log(LogLevel::kDebug, fmt::format("Handshake with node {} completed.", h.sender.view()));
 }
 
-// Called when a message shows that the peer lists this node. During the first handshake timeout after the two met, that
-// is no proof: the peer might still be in its own handshake, and remove this node when that handshake expires.
+// Called when a message shows that `peer` lists this node. Moves `peer` from Met to Mutual, which ends repeat_meet().
+//
+// Suppose that this node has completed its side of the handshake, but `peer` has not. Then `peer` lists this node only
+// for the time being, and removes the entry if its handshake expires. So a message counts as proof only when a whole
+// handshake timeout has passed since this node completed its side.
 void Membership::note_mutual(const Node& peer) {
   if (may_not_know_us(peer) && now() - *peers_[peer].met_at >= handshake_timeout()) peers_[peer].state = Mutual{};
 }

@@ -80,8 +80,10 @@ class Membership : Context {
   struct Introduced {};
   // A handshake is under way. The peer is listed under a random ID until its PONG gives the real ID.
   struct Handshake {
-    // A MEET makes the peer add this node and reveals our cluster to the peer. So if we might have to refuse the peer,
-    // we first send an empty PING to learn who the peer is (kAskWhoAnswers).
+    // Says how the handshake opens. A MEET makes the peer add this node, and its gossip names this node's cluster. That
+    // is too early if this node may still refuse the peer, or expects a particular ID. In those cases this node first
+    // sends a PING without gossip (kAskWhoAnswers). If the answer is acceptable and this node began the handshake, the
+    // MEET follows (kIdentified).
     enum class Opening : uint8_t { kMeetAtOnce, kAskWhoAnswers, kIdentified };
     Opening opening = Opening::kMeetAtOnce;
     NodeId expected;  // the ID that the peer must have; null accepts any ID

@@ -111,10 +111,11 @@ Answer SlotMoves::handle(const request::SetSlotNode& r) {
   return publish_change();
 }
 
-// Called after ADDSLOTS. Ends any import of the added slots, and tells the replicas. Otherwise a replica could mistake
-// new keys in these slots for the leftovers of an earlier move.
+// Called after ADDSLOTS has given `slots` to this node. Ends any import of those slots.
 void SlotMoves::on_slots_added(const SlotSet& slots) {
   std::erase_if(open_.importing, [&](const auto& move) { return slots.contains(Slot(move.first)); });
+  // After an earlier move, this node may have told its replicas that the keys in these slots are not needed. The slots
+  // can now get new keys, so the replicas must hear that the earlier message no longer holds.
   tell_replicas();
 }
 

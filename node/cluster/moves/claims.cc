@@ -1,9 +1,13 @@
-// Asks the voters to decide a slot claim (the proposal of a new owner), and answers such requests. A majority decides.
+// Decides slot claims. A *claim* proposes a move's target as the new owner of the slots, and takes effect once a
+// majority of the voters has stored it. This file asks the voters, and answers such requests.
 //
-// A move must not race with a failover of its source or its target. So a voter that has stored a claim votes for no
-// replica of those two nodes. A voter that has voted for such a replica does not accept the claim before it hears the
-// election's outcome. Either the move comes first and the replica learns of it, or the election comes first and the
-// claim fails.
+// Suppose that a replica of the source or of the target runs for election during the move. If that replica won without
+// knowing of the claim, it could undo the move. So each voter follows two rules. While the voter stores the claim, it
+// refuses to vote for such a replica. After it has voted for such a replica, it accepts the claim only once it has
+// heard the election's outcome.
+//
+// The claim and the election each need a majority, and any two majorities share a voter. So either the claim is decided
+// first and the replica learns of the move, or the replica is elected first and the claim fails.
 #include <fmt/core.h>
 
 #include "node/cluster/election/election.h"
@@ -43,9 +47,7 @@ void SlotMoves::drop_claim(const bus::Claim& claim) {
   if (claim.from == self_->id) answer_hand_over(claim);
 }
 
-// Applies a claim that a majority has accepted, and sends it to all peers that support claims. The message also carries
-// the votes and claims that the accepting voters have stored. The target needs those if its new slots make it a voter,
-// because it must then honour what the earlier voters have promised.
+// Applies a claim that a majority has accepted, and announces the result to all peers that support claims.
 void SlotMoves::announce(const Round& round) {
   const bus::Claim& claim = round.subject();
   SlotSet slots = SlotSet::of(claim.moved);
@@ -53,6 +55,9 @@ void SlotMoves::announce(const Round& round) {
                             claim.from.view(), claim.to.view(), claim.epoch.value));
   slots |= SlotSet::of(claim.kept);
   slots_->learn_owners({.owners = {{claim.epoch, claim.to, std::make_shared<const SlotSet>(slots)}}});
+  // The new slots may turn the target into a voter. The target must then keep the promises of the voters before it,
+  // which are the votes that they have cast and the claims that they have stored. So the announcement carries a ledger
+  // with this node's promises, and with the promises that the voters reported in their answers.
   bus::Ledger ledger = acceptor_->ledger();
   ledger.claims.insert(ledger.claims.end(), round.told().claims.begin(), round.told().claims.end());
   ledger.votes.insert(ledger.votes.end(), round.told().votes.begin(), round.told().votes.end());
@@ -63,12 +68,13 @@ void SlotMoves::announce(const Round& round) {
   }
 }
 
-// Asks the voters to accept the claim. The request also goes to the replicas of the source and of the target. If one of
-// those replicas is running for election, the request makes it give up.
+// Asks the voters to accept the claim. The replicas of the source and of the target get the request too, because a
+// replica's election can block the claim. A replica that has waited too long for votes then withdraws.
 void SlotMoves::ask_voters(Round& round) {
   const bus::Claim& claim = round.subject();
-  // In a large cluster, give a reachable source one more timeout to collect the votes itself. Otherwise a slow source
-  // would cause all voters to ask each other, and those messages would delay the move further.
+  // Each node that stores the claim asks all voters. Suppose that the cluster is large (is_flat()) and the source is
+  // slow. Then every voter would ask every voter, and that flood would delay the move further. So in a large cluster,
+  // this node leaves the asking to a reachable source for an extra failure timeout.
   const Node* source = nodes_->find(claim.from);
   const bool leaves_it_to_source =
       gossip_->is_flat() && source != nullptr && source != self_ && links_->is_reachable(*source);
@@ -89,9 +95,9 @@ void SlotMoves::pursue(const bus::Claim& claim) {
   const std::optional<Objection> objection = acceptor_->judge(Proposal::of_claim(claim));
   const bool is_void = objection && objection->is_final();
   if (is_void) acceptor_->refuse_for_good(claim);
-  // A claim is void if this node will never accept it. Any node but the source drops a void claim at once. The source
-  // serves the slots again as soon as it drops the claim. So it waits until half of the voters have refused, which
-  // rules out a majority for the claim.
+  // A claim is void if this node will never accept it. Unless this node is the source, it can drop a void claim at
+  // once. The source must wait, because dropping the claim makes it serve the slots again, and a majority might still
+  // give those slots to the target. So the source keeps asking until half of the voters have refused.
   if (is_void && claim.from != self_->id) return drop_claim(claim);
   Round& round = round_of(claim);
   if (round.is_lost(is_void)) return drop_claim(claim);

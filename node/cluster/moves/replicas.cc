@@ -88,8 +88,9 @@ void SlotMoves::on_event(const PrimaryOrder& e) {
       break;
     case kAssigned:
     case kStable:
-      // If the slot was assigned to our primary, keep the import open until the primary announces the slot as its own.
-      // Should the primary go down before that, this replica can still continue the import.
+      // Suppose that the order assigns the slot to this node's primary, and the primary goes down before it announces
+      // the slot on the bus. This node then takes over without owning the slot, and must continue the import. So in
+      // that case the import stays open, until tick() sees that the primary owns the slot.
       if (e.node != primary->id) of_primary_.open.importing.erase(e.slot.value);
       of_primary_.open.migrating.erase(e.slot.value);
       break;
@@ -108,11 +109,13 @@ void SlotMoves::on_event(const PrimaryOrder& e) {
   }
 }
 
-// If the claim moves slots away from our primary, remembers those slots. Our table may already list the target as the
-// owner of some, because the target's heartbeat can overtake the claim. Marks the keys of those as no longer needed.
+// If the claim moves slots away from this node's primary, remembers the slots and their target. When the slots change
+// owner, on_shard_lost_slots() uses that record to mark their keys as not needed.
 void SlotMoves::note_claim_of_primary(const bus::Claim& claim) {
   if (self_->primary == nullptr || self_->primary->id != claim.from) return;
   claim_of_primary_ = {SlotSet::of(claim.moved), claim.to};
+  // The target's heartbeat can arrive before the claim does. Some slots have then changed owner already, and
+  // on_shard_lost_slots() ran without the record. So mark the keys of those slots now.
   claim_of_primary_.slots.for_each([&](Slot s) {
     if (slots_->owner(s) != nullptr && slots_->owner(s)->id == claim.to) of_primary_.useless.insert(s);
   });
@@ -127,12 +130,13 @@ void SlotMoves::on_promotion() {
     if (slots_->owner(Slot(slot)) != self_ && nodes_->contains(peer)) open_.importing[slot] = peer;
   }
   for (const auto& [name, slots] : told.imports) {
-    // Discard the keys of an unfinished import. Keep them if the slot's owner no longer announces the slot, because
-    // that owner may already have deleted its own copy.
+    // The old primary ran Valkey and did not finish this import, so the copied keys are normally not needed. But
+    // suppose that a slot is unclaimed: its owner has stopped announcing it. The owner may then have deleted its keys
+    // already, and this node may have the only copy. So the keys of an unclaimed slot stay.
     told.useless |= SlotSet::where([&](Slot s) { return slots.contains(s) && !slots_->is_unclaimed(s); });
   }
-  // Find the slots that other nodes own: this node may have to drop its keys in them. Include slots that look empty,
-  // since keys may have arrived after the runtime last reported which slots have keys.
+  // This node drops keys only in *foreign* slots: slots that a peer owns and that the old primary was not importing key
+  // by key. A slot that looks empty counts too, since keys may have arrived after the runtime's last report.
   const SlotSet foreign = SlotSet::where([&](Slot s) {
     return slots_->owner(s) != self_ && slots_->owner(s) != nullptr && !told.open.importing.contains(s.value);
   });

@@ -41,8 +41,8 @@ NodeId SlotMoves::target_of_move() const {
   return own_claim() != nullptr ? own_claim()->to : leaving_.peer;
 }
 
-// A shard without slots may still have keys: an administrator may have reassigned the slots before the keys moved. A
-// running primary sets such keys aside in a file. So a replica checks its own keys only if the primary is unreachable.
+// Losing all slots does not prove a move: an administrator may have reassigned the slots while their keys were still in
+// this shard. A true result lets the next full sync discard this node's data, so each branch looks for more evidence.
 bool SlotMoves::has_moved_shard_to(const Node& target) const {
   const Node& primary = self_->shard_primary();
   if (primary.owns_slots()) return false;
@@ -50,10 +50,15 @@ bool SlotMoves::has_moved_shard_to(const Node& target) const {
   if (&primary != self_) {
     if (std::ranges::any_of(of_primary_.open.migrating, [&](const auto& move) { return move.second == target.id; }))
       return true;
+    // This node is a replica, and its primary must have announced a move to `target`. A reachable primary saves any
+    // keys that did not move in a file. If the primary is unreachable, this node may have the last copy of such keys,
+    // so each key on this node must be in a slot that is marked as not needed.
     return has_announced_move(primary, target) &&
            (links_->is_reachable(primary) || (kept -= of_primary_.useless).empty());
   }
   if (!copy_->is_loaded()) return target_of_move() == target.id;
+  // This node is the primary. Each key that it still has must be in a slot whose move has ended, or in a slot that it
+  // is moving to `target` without a vote.
   if (leaving_.peer == target.id && !can_confirm(*self_, target)) kept -= leaving_.slots;
   return (kept -= leftovers_->proven()).empty();
 }
@@ -88,8 +93,7 @@ void SlotMoves::print_open_slots(std::string& nodes_conf) const {
   for (const auto& [slot, peer] : open_.importing) print_moving(nodes_conf, Slot(slot), "-<-", peer);
 }
 
-// Restores the moves after a restart. The state file records an incoming move, but not whether this node has offered a
-// claim for that move. Assume that it has, which makes it keep the copied keys until it learns the outcome.
+// Restores the moves after a restart.
 void SlotMoves::restore(const PersistedData& stored) {
   const auto reopen = [this](const PersistedNode::Moving& move, PeersBySlot& peers) {
     if (!nodes_->contains(move.peer)) return with_unknown_peers_.push_back(move);
@@ -97,6 +101,9 @@ void SlotMoves::restore(const PersistedData& stored) {
   };
   for (const auto& move : stored.conf.self().migrating) reopen(move, open_.migrating);
   for (const auto& move : stored.conf.self().importing) reopen(move, open_.importing);
+  // The state file records an incoming move, but does not say whether this node had already offered its claim. If it
+  // had, the voters may have given it the slots, and the source may have deleted its keys. So this node resumes in the
+  // state Offered, in which it keeps the copied keys until it learns the outcome.
   if (!stored.own.arrival.from.is_null()) target_ = Offered{stored.own.arrival};
 }
 
@@ -120,8 +127,8 @@ SlotMoves::Cause SlotMoves::on_new_owner(Slot slot, const Node& claimant) {
   return is_by_key ? Cause::kMoveByKey : Cause::kUnexpected;
 }
 
-// Records which of the lost slots were handed over in a move with a slot claim. It is safe to delete their keys here,
-// because the target offers a claim only when every node of the target's shard has those keys.
+// Finds the slots in `lost` that went to `claimant` in a move with a vote, and records that this shard may delete their
+// keys. Deleting is safe: `claimant` offered its claim only after every node of its own shard had those keys.
 bool SlotMoves::on_shard_lost_slots(const Node& claimant, const SlotSet& lost, bool follows_new_owner) {
   const Node& primary = self_->shard_primary();
   const bus::Claim* claim = acceptor_->claim_about(primary.id);

@@ -79,8 +79,9 @@ Answer SlotMoves::handle(const request::LeaveSlots& r) {
   }
   if (const auto settled = check_settled(); !settled) return std::unexpected(settled.error());
   if (is_arriving()) return refuse(kUndecided, kEarlierMove);
-  // A new primary must wait until a majority has stored its first in-sync set. Until then, the previous primary could
-  // be elected again, with data in these slots that differs from what this node would send.
+  // A new primary starts no move until a majority of the voters has stored its first in-sync set, which lists the
+  // replicas that may be elected. Until then the previous primary could be elected again, and its data in these slots
+  // may differ from what this node would have sent.
   if (in_sync_->rule().closed)
     return refuse(kUndecided, "TRYAGAIN A majority has not stored this primary's roster yet");
   const bool is_confirmed = can_confirm(*self_, **target);
@@ -88,8 +89,8 @@ Answer SlotMoves::handle(const request::LeaveSlots& r) {
     return refuse(kUndecided, "TRYAGAIN " + ready.error().text);
   leaving_ = {r.slots, r.to};
   (void)publish_change();
-  // Tell the replicas of the move now. Otherwise a replica would see the slots go without knowing why. It would assume
-  // that it has the last copy of the slots' keys, and set those keys aside.
+  // Tell the replicas of the move before the slots change their owner. A replica that sees slots go without a known
+  // move must assume that the new owner lacks the keys, and would needlessly set those keys aside in a file.
   gossip_->ping_replicas();
   return std::string(is_confirmed ? kConfirmedSwitch : "OK");
 }
@@ -135,10 +136,12 @@ void SlotMoves::answer_hand_over(const bus::Claim& claim) {
   step_->emit(Reply{*std::exchange(hand_over_, std::nullopt), std::move(outcome)});
 }
 
-// Called when a target asks what became of its claim. Answers Idle ("the move is off") if this node has no move to that
-// target and still owns one of the slots. One slot is enough: an accepted claim would have taken them all.
+// Answers a target (`sender`) that asks what became of its claim. The answer Idle means that the move is off, and lets
+// the target delete the copied keys. The answer News only tells the target what this node knows.
 void SlotMoves::on_arrival_query(const Node& sender, const bus::Claim& query) {
   const bool has_no_move = leaving_.peer != sender.id && acceptor_->claim_about(self_->id) == nullptr;
+  // An accepted claim takes all of its slots from the source at once. So if this node still owns even a single slot of
+  // the claim, the claim was not accepted.
   const bool is_idle = query.from == self_->id && has_no_move && is_slot_owner(*self_) &&
                        slots_->of(*self_)->intersects(SlotSet::of(query.moved));
   links_->send_claim(sender, is_idle ? bus::ClaimBody::Step::kIdle : bus::ClaimBody::Step::kNews, query);

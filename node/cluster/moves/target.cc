@@ -118,9 +118,10 @@ void SlotMoves::on_own_slots(const bus::UpdateBody& body) {
   if (availability_->served_until()) {
     slots_->receive(slots, body.config_epoch);
   } else {
-    // This node may have started from old files, which list slots that it has given away since. If it announced those
-    // slots in the newer epoch, it would take them back from their new owner. So keep only the slots that the peer
-    // lists too.
+    // This node has not served since it started, so its table may come from old files. Suppose that this node gave a
+    // slot away after those files were written. The table still lists the slot here, and announcing it in the new epoch
+    // would take it back from its new owner. So of the owned and the arriving slots, this node keeps only those that
+    // the peer lists for this node.
     SlotSet kept = slots;
     if (const auto owned = slots_->of(*self_)) kept |= *owned;
     kept &= *body.slots;
@@ -165,9 +166,11 @@ void SlotMoves::on_source_idle(const Node& sender, const bus::Claim& answered) {
 const Node* SlotMoves::later_owner(Slot slot) const {
   const Node* owner = slots_->owner(slot);
   if (owner == nullptr || owner->id == arrival().from) return nullptr;
-  // After the source has given the slot up, the table may show one of the slot's earlier owners again. That does not
-  // mean that the voters have refused our claim. So once this node has offered a claim, an owner counts only if it
-  // announces the slot in a greater epoch than the source's.
+  // Suppose that the voters have accepted this node's claim, and the source has stopped announcing the slot. A delayed
+  // announcement from a node that owned the slot before the source can then put that node back into the table. That
+  // entry looks as if the move had failed, and this node would delete keys that it needs. So once the claim is offered,
+  // an owner counts only if it still announces the slot and has a greater epoch than the source had when the move
+  // began.
   const bool is_later = owner->config_epoch > arrival().from_epoch && !slots_->is_unclaimed(slot);
   return is_later || !has_offered_claim() ? owner : nullptr;
 }
@@ -184,21 +187,24 @@ void SlotMoves::review_arrival() {
   bool is_elsewhere = later_owner(first) != nullptr;
   const Node* successor = nullptr;
   if (is_elsewhere) {
-    // The first slot has a new owner, but check the other slots too. One of our replicas may have been elected without
-    // our knowledge, received all the slots, and then moved only some of them to another shard.
+    // The first slot alone does not show that the move has failed. Suppose that a replica has replaced this node,
+    // received all the slots, and then moved the first slot to another shard. The remaining slots still belong to this
+    // shard, which needs their keys. So look at the owner of every slot.
     arrival().slots.for_each([&](Slot slot) {
       const Node* owner = later_owner(slot);
+      // If a slot has no later owner yet, the offered claim may still have succeeded.
       if (owner == nullptr && has_offered_claim()) is_elsewhere = false;
       if (owner != nullptr && owner != self_ && owner->shard_id == self_->shard_id) successor = owner;
     });
   }
-  // If another node of this shard owns some of the arriving slots, that node is our successor. Follow it, but first
-  // wait until the table lists no slots for this node. Do not delete the copied keys: our replicas would delete them
-  // too, and one of those replicas may later have to replace the successor.
+  // `successor` is a node of this shard that has replaced this node and owns some of the arriving slots. This node
+  // follows the successor as soon as the table lists no slots for this node.
   if (successor != nullptr && !self_->owns_slots()) {
     roles_->follow(*successor, "it took our place, with the slots that were arriving");
     return end_arrival(arrival().slots);
   }
+  // If this node has offered a claim to a source in another shard, it keeps the copied keys while it waits to follow
+  // the successor. A deletion would also reach this node's replicas, which may later have to replace the successor.
   const bool will_follow = successor != nullptr && has_offered_claim() && source->shard_id != self_->shard_id;
   if (is_elsewhere && !will_follow && copy_->is_loaded()) return drop_copy();
   if (has_offered_claim()) ask_for_outcome(std::get<Offered>(target_));

@@ -19,9 +19,11 @@ namespace {
 constexpr Millis kUnassignedAfter{5000};
 
 // True if the sender is a primary now, but sent this heartbeat as a replica, before it won its election. Applying the
-// heartbeat would take the sender's slots away again. Such a heartbeat has an epoch below the election's, or has the
-// election's epoch and says that the sender is still running for election (`stands`).
+// delayed heartbeat would make the sender a replica again and unassign its slots.
 bool is_from_before_its_election(const Node& sender, const bus::Header& h) {
+  // The winner's config epoch is the epoch of its election, so a heartbeat with a smaller current epoch is older than
+  // the victory. A heartbeat from the election's own epoch is older too if it says that the sender is still a candidate
+  // (`stands`).
   return h.primary && sender.is_primary() &&
          h.current_epoch.value < sender.config_epoch.value + (h.own && h.own->stands ? 1 : 0);
 }
@@ -45,27 +47,30 @@ bool SlotOwnership::screen_heartbeat(const Node& sender, const bus::Header& h) {
     if (is_rolled_back) return false;
   }
   if (is_from_before_its_election(sender, h)) return false;
-  // The sender may be a replaced primary that now follows its successor, before we have heard from that successor. A
-  // replica's header carries its primary's epoch and slots, so apply the header as an UPDATE about the successor.
-  // Otherwise the slots would have no owner until the successor's own message arrives.
+  // Suppose that a successor has replaced the sender, and the sender already follows that successor. This heartbeat may
+  // be the first that this node hears of the failover. Recording the sender as a replica would unassign its slots until
+  // the successor's own message arrives. But a replica's header carries its primary's epoch and slots, so this node
+  // first applies the header as an UPDATE about the successor.
   if (h.primary && sender.owns_slots() && h.slots != nullptr && h.config_epoch > sender.config_epoch)
     on_update({h.config_epoch, *h.primary, h.slots});
   return true;
 }
 
-// Called for messages other than heartbeats. Applies a primary's header like an UPDATE, to learn its epoch and its
-// slots together. If only the epoch were updated, the primary would seem to own, in that new epoch, slots that it has
-// given away.
+// Learns a primary's epoch and slots from the header of a message that is not a heartbeat.
 void SlotOwnership::on_other_message(const Node& sender, const bus::Header& h) {
   const bool is_primary = sender.is_primary() || ((h.flags & bus::kFlagPrimary) != 0 && h.slots != nullptr);
+  // Apply the epoch and the slots together, as an UPDATE does. Suppose that the sender has given a slot away and then
+  // got a new epoch. If this node recorded only that epoch, the table would show the sender as the slot's owner in the
+  // new epoch, and the real owner's announcement could lose against that entry.
   if (is_primary && !h.primary && sender_version(h).knows_claims()) on_update({h.config_epoch, sender.id, h.slots});
 }
 
-// True if a primary that announces the slot in `epoch` takes it from the present owner. Normally `epoch` must exceed
-// the owner's epoch. If the owner has stopped announcing the slot, `epoch` need only exceed that of the owner's last
-// announcement of the slot. One node timeout after the owner stopped, any epoch is enough.
+// True if a primary that announces the slot in `epoch` takes the slot from its owner in the table.
 bool SlotOwnership::may_take(Slot slot, ConfigEpoch epoch) const {
   if (owner(slot) == nullptr || owner(slot)->config_epoch < epoch) return true;
+  // The owner's epoch is at least `epoch`, but the owner may have given the slot away before it got that epoch. So if
+  // the owner has stopped announcing the slot, compare with the last epoch in which it did announce the slot. Once the
+  // slot has been unclaimed for a node timeout, any announcement takes it.
   const auto note = unclaimed_.find(slot.value);
   return note != unclaimed_.end() &&
          (epoch > note->second.claimed_in || now() - note->second.since > config_.node_timeout);
@@ -87,9 +92,10 @@ SlotOwnership::Taken SlotOwnership::take(const Node& claimant, ConfigEpoch epoch
     } else if (before != nullptr) {
       taken.from_other_shards = true;
     }
-    // If this is the claimant's first slot, record the announcement's epoch for the claimant, even if we have a greater
-    // one. We may have got the greater one while the claimant was a replica and reported its primary's epoch. Keeping
-    // that value would make a delayed announcement look newer than it is.
+    // A claimant without slots gets the epoch of this announcement, even if the table has a greater epoch for it.
+    // Suppose that the claimant owned the slot, lost it, and became a replica. Its heartbeats then carry its primary's
+    // epoch, and this node records that epoch for the claimant. If an old announcement from the claimant arrives now,
+    // the recorded epoch would make the outdated ownership look current.
     if (!claimant.owns_slots()) nodes_->set_config_epoch(claimant, epoch);
     set_owner(s, &claimant);
     // If we have already processed a newer slot list from the claimant, this message was delayed. The claimant may have
@@ -114,9 +120,10 @@ void SlotOwnership::on_shard_lost_slots(const Node& claimant, ConfigEpoch epoch,
     return roles_->follow(*next, "it took over our slots with a newer epoch");
   }
   if (taken.from_self_without_move.empty()) return;
-  // A claimant from our own shard has replaced this node. If our table still lists slots for this node, the claimant
-  // has probably moved those to another shard. Keep the keys of the slots that the claimant took: if it goes down
-  // before the next sync, this node may have to take over again.
+  // A claimant from this shard has replaced this node. This node does not follow the claimant yet, usually because the
+  // table still lists slots here that the claimant has since moved to another shard. If the claimant goes down before
+  // this node has synced from it, this node may have to take over again. So this node keeps the keys of the lost slots
+  // for now.
   if (claimant.shard_id == self_->shard_id) return leftovers_->keep_as_spare(taken.from_self_without_move);
   leftovers_->drop_keys(taken.from_self_without_move);
 }
@@ -130,9 +137,11 @@ void SlotOwnership::rebind(const Node& claimant, ConfigEpoch epoch, const SlotSe
   on_shard_lost_slots(claimant, epoch, taken, taken.from_shard.size() == claimed.size());
 }
 
-// Marks as unclaimed each slot that `node` owns in our table but no longer announces. Such a slot has probably gone to
-// an owner that we do not know yet. Clients are still sent to `node`, as in Redis. Our UPDATEs about `node` omit the
-// slot: otherwise a peer that knows the new owner could give the slot back to `node`.
+// Marks as unclaimed each slot that the table lists for `node`, but that is missing from the announcement `claimed`.
+// Such a slot has probably gone to a new owner that this node has not heard from yet.
+//
+// As in Redis, clients are still sent to `node` for an unclaimed slot. But this node leaves the slot out of its UPDATEs
+// about `node`, since such an UPDATE could make a peer that knows the new owner assign the slot to `node` again.
 void SlotOwnership::note_unclaimed(const Node& node, ConfigEpoch epoch, const std::shared_ptr<const SlotSet>& claimed) {
   if (epoch != node.config_epoch) return;  // A newer message has overtaken this one.
   const Unclaimed note{.since = now(), .claimed_in = std::exchange(compared_in_[node], epoch)};
@@ -197,8 +206,9 @@ void SlotOwnership::on_update(const bus::UpdateBody& body) {
   if (node == nullptr || node->config_epoch >= body.config_epoch) return;
   if (node == self_) {
     if (self_->is_replica()) return recovery_->resume_forgotten_role(body);
-    // A peer lists a greater epoch for this node than this node has. If slots are moving here, the voters have accepted
-    // the move, and the source's UPDATE has overtaken their messages. Otherwise this node has started from old files.
+    // A peer knows this node in a greater epoch than this node's own. During an incoming move, that means that the
+    // voters have accepted the move, and that this UPDATE has arrived before the voters' messages. Outside a move, it
+    // means that this node has started from old files.
     return moves_->is_arriving() ? moves_->on_own_slots(body) : recovery_->resume_forgotten_slots(body);
   }
   if (node->is_replica()) nodes_->make_primary(*node);
@@ -214,10 +224,11 @@ void SlotOwnership::learn_owners(const bus::Ledger& ledger) {
   acceptor_->learn_in_sync_sets(ledger);
 }
 
-// Unassigns each slot that has been unclaimed for too long. Clients that we send to the old owner would only be
-// redirected, perhaps in a circle. Does nothing while any primary is silent, because that primary may be the new owner.
+// Unassigns each slot that has been unclaimed for too long. The owner in the table no longer serves such a slot, and
+// would only redirect the clients that this node sends there, perhaps in a circle.
 void SlotOwnership::release_unclaimed() {
   const Micros limit = std::max(kUnassignedAfter, 2 * config_.node_timeout);
+  // Wait while any primary is silent, because that primary may be the new owner.
   if (!has_unclaimed_for(limit) || has_silent_primary()) return;
   SlotSet released;
   for (const auto& [slot, note] : unclaimed_) {

@@ -21,10 +21,11 @@ void SlotOwnership::receive(const SlotSet& slots, ConfigEpoch epoch) {
   take_epoch(epoch);
 }
 
-// Takes the slots in `told`, and gives up this node's other slots. This node gave those others away after its files
-// were written. If it announced them in the newer epoch, it would take them back from their new owner.
+// Adopts the epoch and the slots that a peer lists for this node in `told`.
 void SlotOwnership::resume(const bus::UpdateBody& told) {
   receive(*told.slots, told.config_epoch);
+  // Unassign each slot of this node that `told` does not list. This node gave such a slot away after its files were
+  // written. Announcing the slot in the adopted epoch would take it back from its new owner.
   SlotSet::where([&](Slot s) { return owner(s) == self_ && !told.slots->contains(s); }).for_each([&](Slot s) {
     set_owner(s, nullptr);
   });

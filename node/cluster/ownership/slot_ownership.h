@@ -38,8 +38,8 @@ class SlotOwnership : Context {
   bool owns_all(const Node& node, const SlotSet& slots) const { return !first_not_of(&node, slots); }
   // Returns the node's slots, or null if it has none.
   std::shared_ptr<const SlotSet> of(const Node& node) const;
-  // Returns the slots that the node owns and still announces, or null if it owns none at all. A message to a peer must
-  // list no other slots for that node.
+  // Returns the node's slots without the unclaimed slots, or null if the table lists no slots for the node. Use this
+  // set whenever a message tells a peer which slots the node owns.
   std::shared_ptr<const SlotSet> claimed_by(const Node& node) const;
   // Returns the node's slots as nodes.conf lists them.
   std::string_view text_of(const Node& node) const;

@@ -50,10 +50,11 @@ std::shared_ptr<const SlotSet> SlotOwnership::claimed_by(const Node& node) const
   return claimed;
 }
 
-// Omits the slots that the node stopped announcing before it got its current epoch. nodes.conf stores one epoch for all
-// slots of a node. After a restart, such a slot would seem to belong to the node in the current epoch, and the real
-// owner's announcements could lose against that entry.
 std::string_view SlotOwnership::text_of(const Node& node) const {
+  // Suppose that `node` stopped announcing a slot, and now has a greater epoch than when it last announced the slot.
+  // nodes.conf stores a single epoch for all slots of a node, and does not mark unclaimed slots. After a restart,
+  // `node` would seem to own the slot in the greater epoch, and the real owner's announcements could lose against that
+  // entry. So the text leaves such a slot out.
   SlotSet given_up;
   for (const auto& [slot, note] : unclaimed_) {
     if (owner(Slot(slot)) == &node && note.claimed_in < node.config_epoch) given_up.insert(Slot(slot));

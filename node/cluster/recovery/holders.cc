@@ -1,6 +1,8 @@
-// Finds the replica with the best copy of the lost data.
+// Finds the replica with the best copy of the data that this primary lost in a restart.
 //
-// Copies are compared by their timeline histories. Where a history is unknown, data generations and offsets are used.
+// Copies are compared by their timeline histories. A *timeline* is an unbroken run of a primary's log, and a history
+// lists the timelines that a copy has followed. Where histories give no answer, the comparison uses replication offsets
+// and *data generations*. A data generation identifies the data of a single start of a node.
 #include <tuple>
 
 #include "node/cluster/copy/local_copy.h"
@@ -11,20 +13,23 @@
 
 namespace guccho::cluster {
 
-// True if `source` may be, or may have been, a node of this shard. Data from an earlier primary of the shard may be all
-// that is left. A node whose shard is unknown counts too, since it could be such a primary.
+// True if a copy that was synced from the node `source` may hold this shard's data. `source` need not be this node,
+// because a copy from an earlier primary of the shard may be all that is left.
 bool Recovery::is_of_this_shard(const NodeId& source) const {
   if (source.is_null()) return false;
   const Node* node = nodes_->find(source);
+  // A source that is unknown, or whose shard is unknown, could be such an earlier primary.
   return node == nullptr || node == self_ || node->primary == self_ || node->shard_id.is_null() ||
          node->shard_id == self_->shard_id;
 }
 
-// True if `node` may belong to this shard. The test does not rely on roles alone, since this node may have loaded them
-// from outdated files. Such files can list one of this node's replicas as this node's primary.
+// True if `node` may belong to this shard, and so may hold the lost data.
 bool Recovery::was_in_this_shard(const Node& node) const {
   if (node.primary == self_) return true;
   if (node.owns_slots() || primary_or_self(node).owns_slots()) return false;
+  // The roles in the table may come from outdated files. Suppose that `node` was this node's primary when the files
+  // were written, and became this node's replica later. The table then does not list `node` as a replica. So also
+  // accept a node that has this shard's ID, or that nodes.conf placed in the same shard as this node.
   return node.shard_id == self_->shard_id ||
          (!node.primary_at_start.is_null() && node.primary_at_start == self_->primary_at_start);
 }
@@ -59,8 +64,10 @@ bool Recovery::is_better(const Node& replica, const Node* best) const {
 bool Recovery::holds_more_than(const Node& replica, const OlderCopy& files) const {
   if (copy_->origin_of(files.history, *self_) == Origin::kForeign && replica.told.copy.last_write > ReplOffset())
     return true;
-  // In a tie, `replica` wins if this primary's files are from an earlier data generation and the replica's copy was not
-  // loaded from disk. Serving the files would make this primary report a possible loss, which a takeover can avoid.
+  // Suppose that the replica's copy and this node's files reach equally far, but the files were written before this
+  // node's last data generation. This node cannot tell whether later writes are missing, so serving the files would
+  // make it report a possible loss. A takeover can avoid that report. So the replica wins the tie, unless its copy was
+  // loaded from disk too (`held_partial`).
   const bool wins_tie = files.is_of_earlier_generation && !replica.generation.held_partial;
   const std::partial_ordering order = timelines::rank(replica.told.copy, files.history);
   if (order == std::partial_ordering::unordered) return replica.offset > files.offset || wins_tie;
@@ -90,8 +97,10 @@ Recovery::Holders Recovery::find_holders(const AwaitingTakeover& wait) const {
     if (has_more && can_be_asked && is_better(*n, holders.best)) holders.best = n;
     const Origin origin = copy_->origin_of(n->told.copy, *self_);
     holders.some_foreign |= origin == Origin::kForeign;
-    // A shard's *root* is the timeline on which its data began, so a shard that starts again empty gets a new root. A
-    // replica that still knows an old root does not offer a good copy. Wait until it learns the current root.
+    // A shard's *root* is the timeline on which its data began. Suppose that the replica's copy has the shard's current
+    // root, but the replica still believes that the shard has a different root (`its_root`). The replica then takes its
+    // own copy for unrelated data, and reports that it holds nothing. So this node counts the replica as unavailable
+    // until the replica has learned the current root.
     const TimelineName its_root = n->told.receivers_root.name;
     const bool lacks_root =
         origin == Origin::kShard && its_root != TimelineName() && its_root != copy_->root_of(*self_).name;

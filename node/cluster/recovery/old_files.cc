@@ -127,9 +127,11 @@ void Recovery::review() {
   if (waits) step_->wake_at(deadline);
 }
 
-// Called when this node started as a replica, but a peer lists it as a primary. A node saves an election win before it
-// tells any peer, so this node's files must predate the win. This node becomes a primary again, marks its copy as
-// outdated, and waits for its best replica to take over.
+// Makes this node a primary again, marks its copy as outdated, and waits for its best replica to take over.
+//
+// Suppose that this node won an election, and its volume was later restored from a snapshot taken before the win. This
+// node then starts as a replica, while its peers still list it as a primary. A winner saves its win before it tells any
+// peer. So if the peers know of a win that the files do not show, the files are old.
 void Recovery::resume_forgotten_role(const bus::UpdateBody& told) {
   if (!copy_->is_loaded() || copy_->replication().full_sync || told.slots == nullptr || told.slots->empty()) return;
   if (slots_->has_newer_owner(*told.slots, told.config_epoch)) return;
@@ -160,8 +162,9 @@ void Recovery::resume_forgotten_slots(const bus::UpdateBody& told) {
   slots_->resume(told);
   copy_->note_outdated(told.config_epoch);
   if (copy_->is_loaded() && !is_awaiting_takeover()) {
-    // Compare the replicas with the history that this node loaded. The current history can be longer, and hide that a
-    // replica is ahead: this node logs writes of its own when it deletes the keys of lost slots.
+    // Compare the replicas with the history as this node loaded it. Suppose that this node has since learned that it
+    // lost some slots, and has deleted their keys. The deletions are logged as writes, so the current history has
+    // grown. A replica that is ahead of the files might then no longer seem to be ahead.
     await_better_copy(complete_files() != nullptr ? complete_files()->history : copy_->history());
   }
   gossip_->broadcast_pong();

@@ -49,11 +49,12 @@ void Recovery::describe(bus::GenerationInfo& info) const {
 
 void Recovery::on_loaded(const DatasetLoaded& e) {
   const bool is_complete = e.outcome == DatasetLoaded::Outcome::kComplete;
-  // Decide whether data was lost. Without a saved data generation, this node cannot tell what it held, so it assumes a
-  // loss if it owns slots. (The generation is missing if the state file is gone, or if redis-server wrote nodes.conf.)
-  // With a generation, data was lost if the files are incomplete, or hold only what was left after an earlier loss.
+  // The state file has a *data generation*, a number that identifies the data that this node held as a primary. The
+  // number is missing if the state file is gone, or if redis-server wrote nodes.conf.
   const bool is_known = copy_->has_generation();
+  // `was_whole` is false if this node stopped while it still waited for lost data, or if its copy is outdated.
   const bool was_whole = copy_->held().source == self_->id && !copy_->is_outdated();
+  // Without a generation, this node cannot tell what it held. So it assumes a loss if it owns slots.
   const bool has_lost_data = is_known ? !is_complete || !was_whole : self_->owns_slots();
   const bool has_files =
       e.outcome == DatasetLoaded::Outcome::kPartial || (is_complete && (!is_known || copy_->is_outdated()));

@@ -1,7 +1,11 @@
-// In a re-election, a primary is elected again after a candidate for its role has gone down. That is safe even if the
-// candidate had won. The candidate needs a majority for each in-sync set and slot move, and the re-election needs one
-// too. Any two majorities share a voter. A voter that re-elected the primary first rejects the candidate's set or move.
-// A voter that accepted the set or move first knows that the candidate won, and refuses the re-election.
+// In a re-election, a primary is elected again after a candidate for its role has gone down.
+//
+// Suppose that the candidate had won, unknown to the primary. Before the candidate can move a slot, or acknowledge a
+// write under `acknowledge replica`, a majority of the voters must accept a proposal from it: the slot move, or its
+// in-sync set (the list of replicas that have every acknowledged write). The re-election needs a majority too, so some
+// voter is in both majorities. If that voter re-elected the primary first, it rejects the candidate's proposal. If it
+// accepted the proposal first, it knows that the candidate won, and refuses the re-election. So a re-election never
+// undoes such a move or write.
 #include "node/cluster/reelection/reelection.h"
 
 #include <fmt/core.h>
@@ -50,14 +54,19 @@ bool Reelection::is_needed() const {
   return has_failed_rival && !has_live_rival(*self_) && !voters_->no_automatic_failover();
 }
 
-// True if the votes show that no majority has accepted the claim of this primary's running slot move. A re-election
-// cancels the move, which is safe only if the move is undecided. The proof is that at least half of the voters had not
-// stored the claim when they voted. This primary counts among them if it has not stored the claim, because its
-// successor would not have the claim either.
+// True if the votes prove that this node's running slot move was never decided. A re-election cancels the move, so this
+// node needs that proof to win.
+//
+// A move is decided once a majority of the voters has stored its *claim*, the proposal to hand the slots over. So the
+// proof is that at least half of the voters lacked the claim when they voted for this node.
 bool Reelection::rules_out_claim(const Collecting& attempt) const {
   std::vector<NodeId> others(attempt.votes.accepted().begin(), attempt.votes.accepted().end());
   std::erase_if(others, [&](const NodeId& id) { return attempt.claim_holders.contains(id); });
   Tally without_claim = attempt.votes.count(others, false);
+  // Round::count() does not count a primary as a slot owner if an election may have replaced that primary, and the
+  // failed candidate may have replaced this node. So add this node directly. Suppose that the candidate did win, and
+  // took this node's place as a voter. A replica that has stored a claim about its primary does not stand for election,
+  // so the candidate lacked the claim too.
   if (acceptor_->claim_about(self_->id) == nullptr && !voters_->is_unsure()) without_claim.add(*self_);
   return without_claim.prevents_majority();
 }
@@ -112,9 +121,10 @@ void Reelection::review() {
 void Reelection::learn_of_failed_candidates(const bus::Ledger& ledger) {
   for (const bus::OpenVote& vote : ledger.votes) {
     if (!is_slot_owner(*self_) || !is_for_failed_rival(vote, *self_)) continue;
-    // A peer reports a vote for a candidate that is marked FAIL. During a slot move, keep that vote in memory only.
-    // With the vote stored in the acceptor, this node would refuse the move's claim, while the other voters could still
-    // accept the claim.
+    // A peer reports a vote for a candidate that is marked FAIL, so this node may need a re-election. Normally the
+    // acceptor stores the vote. But a stored vote would keep this node from accepting the claim of its own slot move,
+    // which the remaining voters could still accept. So while such a move is undecided, this node keeps the vote in
+    // `rival_during_move_`, where only is_needed() reads it.
     moves_->has_open_claim() ? void(rival_during_move_ = vote) : acceptor_->remember_vote(vote);
   }
 }

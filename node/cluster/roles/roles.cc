@@ -68,14 +68,14 @@ void Roles::follow_primary_of_primary() {
   if (next != nullptr) follow(*next, "our primary became a replica itself");
 }
 
-// Records that the peer has become a replica. The peer's former replicas are marked as having no known primary until
-// they announce one. If this node is one of them, it keeps the peer as its primary, so that follow_primary_of_primary()
-// can find the node that the peer now follows.
+// Records that the peer has become a replica. The peer's former replicas have no known primary until their heartbeats
+// name their new primary.
 void Roles::demote_peer(const Node& peer) {
   slots_->unassign_all(peer);
   nodes_->make_replica(peer);
   copy_->forget_root(peer);
   for (const Node* replica : std::vector(peer.replicas)) {
+    // This node keeps the peer as its primary, so that follow_primary_of_primary() can find whom the peer now follows.
     if (replica == self_) continue;
     nodes_->set_primary_of(*replica, nullptr);
     if (replica->shard_id.is_null()) nodes_->set_shard_id(*replica, peer.shard_id);

@@ -27,9 +27,9 @@ bool is_majority_of(const bus::VoterList& list, const auto& holds) {
 void Voters::adopt(const bus::VoterList& next, MadeBy by) {
   const bool has_new_founder = next.founder != list().founder;
   if (has_new_founder) rival_ = {};
-  // Voters add a node only if it already holds an earlier version of their list. So if `next` names this node, this
-  // node once held such a version. If this node's present list has another founder, or there is none, this node has
-  // lost that version and the promises made under it.
+  // Suppose that peers made `next`, that it names this node, and that this node holds no version of that list. The
+  // voters add a node only if the node already holds an earlier version of their list. So this node once held such a
+  // version, and has lost it along with the promises that it made as a voter.
   if (has_new_founder && by == MadeBy::kOthers && is_on_list(next, self_->id)) has_forgotten_ = true;
   hold({.list = next, .unsure = by == MadeBy::kOthers && (has_new_founder ? has_forgotten_ : is_unsure())});
   held_since_ = now();
@@ -58,8 +58,8 @@ void Voters::found_list(uint64_t version, bool primaries) {
 // Every peer must be reachable and hold no list.
 bool Voters::may_found_small_list() const {
   if (!is_slot_owner(*self_) || slots_->assigned() < kSlotCount || wants_primaries()) return false;
-  // Wait while the voters decide on a slot move (a claim). The move may have created a third slot owner, and the other
-  // two could then form a majority without this node.
+  // Wait while the voters decide on a slot move (a claim). Suppose that the move has already created a third slot
+  // owner, unknown to this node. Then two slot owners are a majority, and could hold an election without this node.
   if (now() - slots_->changed_at() < kFoundingDelay || !acceptor_->claims().empty()) return false;
   return std::ranges::all_of(*nodes_, [&](const Node* n) {
     const bool has_no_list = n->is_guccho() && links_->is_reachable(*n) && n->own.meant && n->own.electorate_tag == 0;
@@ -67,10 +67,12 @@ bool Voters::may_found_small_list() const {
   });
 }
 
-// Exchanges ledgers (the known slot owners, votes and claims) with each peer, and returns true once all have answered.
-// Called before this node founds a small list, when at most two primaries own slots. A replica with an outdated view
-// might still count three slot owners, and win an election with two votes, neither of them from this node. This node's
-// ledger corrects such a view, and the peers' ledgers reveal any election so far.
+// Exchanges ledgers (the known slot owners, votes and claims) with each peer that supports ledgers. Returns true once
+// all those peers have answered. Called before this node starts a list in a cluster of one or two slot owners.
+//
+// Suppose that a replica has an outdated view, in which three primaries still own slots. That replica could win an
+// election with two votes, and without the vote of this node. The ledger that this node sends corrects the replica's
+// view. If the replica has already got votes, the ledgers that come back tell this node so.
 bool Voters::collect_promises() {
   bool has_all = true;
   for (const Node* n : *nodes_) {
@@ -99,9 +101,9 @@ void Voters::on_promises_request(const Node& sender) {
   gossip_->send_ping(sender);
 }
 
-// True if the list `other` can still decide something. Either `other` lets the slot owners vote, or a majority of its
-// voters is reachable and holds a version of `other`. With any other list, this node would reach no majority and could
-// not serve.
+// True if the voters of the list `other` can still form a majority. A list that lets the slot owners vote always
+// passes. For a list that names its voters, a majority of those voters must be reachable and hold a version of the
+// list. If this node adopted a list that fails this test, it would reach no majority and could not serve.
 bool Voters::is_alive(const bus::VoterList& other) const {
   return other.primaries || is_majority_of(other, [&](const NodeId& id) {
            const Node* node = nodes_->find(id);
@@ -109,32 +111,36 @@ bool Voters::is_alive(const bus::VoterList& other) const {
          });
 }
 
-// True if this node may adopt `other` as its first list. If `other` would take the vote away from the slot owners, a
-// majority of the slot owners must hold `other` already. Otherwise the listed voters would not know what the slot
-// owners have decided.
+// True if this node, which holds no list yet, may adopt `other`.
 bool Voters::may_begin_with(const bus::VoterList& other) const {
   if (other.primaries) return true;
   if (!is_alive(other)) return false;
   if (!wants_primaries()) return true;
+  // So far the slot owners vote, and `other` hands the vote to the nodes that it names. Those nodes must know what the
+  // slot owners have decided. So this node waits until a majority of the slot owners holds a version of `other`.
   const auto holders =
       std::ranges::count_if(*nodes_, [&](const Node* n) { return is_slot_owner(*n) && holds_version_of(*n, other); });
   return 2 * static_cast<size_t>(holders) > slot_owner_count();
 }
 
-// True if this node should drop its list and adopt the unrelated list `other`. A voter can safely leave a list of one
-// or two voters, because the remaining voter, if any, is no majority. The other nodes with that list see that the voter
-// has left, and adopt `other` too. A list of three or more voters must first shrink to two by a majority vote.
+// True if this node should now drop its own list and adopt `other`, a list with a different founder.
 bool Voters::should_give_up_for(const bus::VoterList& other) const {
   if (!is_alive(other)) return false;
   const auto may_still_hold = [&](const NodeId& id) {
     return !nodes_->contains(id) || !has_another_founder(*nodes_->find(id));
   };
+  // Suppose that at least half of the voters on this node's list already hold a list with a different founder. Then
+  // this node's list has lost its majority and can decide nothing more, whatever its size. So this node leaves it too.
   if (!list().primaries && !is_majority_of(list(), may_still_hold)) return true;
   // If both lists say that the slot owners vote, take the one with the smaller founder ID. The nodes must converge on
   // one list before they can switch to voters chosen by zone.
   if (list().primaries && other.primaries && has_place(*self_))
     return !may_have_accepted() && other.founder < list().founder;
+  // This node's list may still have a majority. This node then leaves only if it is a voter on a list of one or two
+  // voters, and is sure that it has accepted no next version. Every majority of such a list includes this node, so the
+  // list can decide nothing after this node has left. A longer list must first shrink by vote (see on_rival_list()).
   if (decides_by_vote(list()) || may_have_accepted() || !is_on_list(list(), self_->id)) return false;
+  // A list that can elect wins over a list that is too small to elect. Of two small lists, the smaller founder ID wins.
   return decides_by_vote(other) || other.founder < list().founder;
 }
 
@@ -146,8 +152,7 @@ void Voters::report_list_not_taken(const Node& sender, const bus::VoterList& oth
                   sender.id.view(), other.founder.view()));
 }
 
-// Called when a peer shows a list that is unrelated to this node's, as after two clusters were joined. If both lists
-// can still elect, the one with the greater founder ID is given up.
+// Called when a peer shows a list with a different founder than this node's list, as after two clusters were joined.
 void Voters::on_rival_list(const Node& sender, const bus::VoterList& other) {
   if (should_give_up_for(other)) {
     step_->notice(fmt::format("Giving up our voter list for that of node {}", sender.id.view()));
@@ -155,6 +160,8 @@ void Voters::on_rival_list(const Node& sender, const bus::VoterList& other) {
   }
   if (!is_alive(other)) return report_list_not_taken(sender, other);
   if (!decides_by_vote(other) || other.founder > list().founder) return;
+  // `other` can elect and has the smaller founder ID, so this node's list must give way. Record that fact. If
+  // only the listed nodes vote, ListPlanner then removes voters until should_give_up_for() lets the rest leave.
   rival_.heard_at = now();
   if (std::exchange(rival_.founder, other.founder) == other.founder) return;
   step_->log(

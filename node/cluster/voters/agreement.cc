@@ -41,8 +41,9 @@ void Voters::tick() {
   }
   end_overdue_proposal();
   if (proposer_.phase != Proposer::Phase::kIdle || now() < proposer_.not_before) return;
-  // If this voter accepted a list long ago and has heard no decision, the proposer might have gone down. Propose the
-  // list again, because this voter does not count as steady until a list is decided (see is_steady_voter()).
+  // Suppose that this node accepted a next list, and the proposer went down before announcing a decision. Until some
+  // list is decided, this node is not *steady*: it might have helped to decide a list that it does not hold (see
+  // is_steady_voter()). So after a while this node proposes the accepted list itself.
   const bool is_abandoned = saved_.accepted.version != 0 && (list().chosen || saved_.accepted.chosen) &&
                             now() - accepted_at_ > 3 * kProposalTimeout;
   if (is_abandoned && is_voter(*self_)) {
@@ -77,9 +78,11 @@ void Voters::ask(Proposer::Phase phase) {
   on_answer(self_->id, answer(question));
 }
 
-// Sends this node's ledger (the slot owners, votes and claims that it knows), and then the ballot. The ledger passes
-// earlier votes and claims on to the new voters. Without it, a few changes of the list could lead to a majority in
-// which no voter knows of an earlier vote.
+// Sends the ballot, preceded by this node's ledger: the slot owners, election votes and claims (slot moves) that this
+// node knows of.
+//
+// Suppose that a majority voted in an election, and the list then changes several times. Each change can replace a
+// voter that took part, until some majority knows nothing of that election. So each change also hands the ledgers on.
 void Voters::send_ballot(const Node& to, bus::ElectorateBody body) {
   if (!can_read(to, body.value)) return;
   links_->send_claim(to, bus::ClaimBody::Step::kPromises);
@@ -97,9 +100,12 @@ bus::ElectorateBody Voters::answer(const bus::ElectorateBody& question) {
     if (question.founder == list().founder && question.version <= list().version) reply.value = list();
     return reply;
   }
-  // Accept only a safe change of the list. The check normally compares the proposed voters with the present slot
-  // owners. That comparison is skipped for a value that some voter has accepted before: the value might be decided
-  // already, so it must stay acceptable even if the slot owners have changed since.
+  // Accept only a safe change of the list. When the vote passes from the slot owners straight to listed nodes, the
+  // change is safe only if the list names exactly the slot owners.
+  //
+  // Suppose that a voter accepted such a list in an earlier ballot (`accepted_round` is not 0), and the slot owners
+  // have changed since. The list might be decided already, so it must stay acceptable. In that case the list's own
+  // voters stand in for the slot owners, and the comparison always passes.
   const bool is_accept = question.step == BallotStep::kAccept;
   if (is_accept &&
       !is_one_change(list(), question.value, question.accepted_round != 0 ? question.value.voters : slot_owners()))
@@ -117,8 +123,8 @@ bus::ElectorateBody Voters::answer(const bus::ElectorateBody& question) {
   saved_.accepted = question.value;
   accepted_at_ = now();
   step_->changed(Urgency::kTick);
-  // Tell the slot owners at once that this voter has accepted a next list. A primary that reaches just half of the
-  // voters must stop serving when one of them accepts a next list (see meets_every_majority()).
+  // A primary may serve while it reaches exactly half of the voters, but only as long as that half has accepted no next
+  // list (see meets_every_majority()). This node has just accepted a next list, so it tells the voting slot owners now.
   for (const Node* n : *nodes_) {
     if (n != self_ && is_slot_owner(*n) && n->is_guccho() && is_voter(*n)) gossip_->send_ping(*n);
   }
@@ -126,12 +132,14 @@ bus::ElectorateBody Voters::answer(const bus::ElectorateBody& question) {
   return reply;
 }
 
-// True if a majority has answered. A joint list needs majorities of both the listed nodes and the slot owners, so that
-// each group learns the other's promises. A primary that may have been replaced does not count as a slot owner.
+// True if a majority of the voters has answered in the present phase of this node's proposal.
 bool Voters::has_enough_answers() const {
   if (!list().joint) return proposer_.answers.size() >= quorum();
+  // Under a joint list, both the listed nodes and the slot owners vote. The next list leaves the vote to a single
+  // group, which must learn what both groups have promised. So a majority of each group must answer.
   Tally answered = tally();
   for (const NodeId& id : proposer_.answers) {
+    // A primary that an election might have replaced does not count towards the majority of the slot owners.
     if (const Node* n = nodes_->find(id)) answered.add(*n, acceptor_->may_be_deposed(id, acceptor_->votes()));
   }
   return answered.is_majority();
@@ -145,8 +153,9 @@ void Voters::on_refusal(const bus::ElectorateBody& reply) {
 }
 
 void Voters::on_answer(const NodeId& voter, const bus::ElectorateBody& reply) {
-  // Ignore an answer that arrives after the timeout. The voter might have restarted and lost its promise meanwhile.
-  // Such a voter waits only a little longer than the timeout before it votes again (lost_promises.cc).
+  // Ignore an answer that arrives after the timeout. Suppose that a voter answers, and then restarts without its state
+  // file. That voter waits a little longer than the timeout, and then assumes that every proposal that it answered has
+  // ended (kProposalsEnded in lost_promises.cc). Counting a late answer would break that assumption.
   if (proposer_.phase == Proposer::Phase::kIdle || now() - proposer_.started > kProposalTimeout) return;
   if (reply.version != list().version + 1 || reply.founder != list().founder) return;
   if (reply.ballot_round != proposer_.round || reply.ballot_node != self_->id) return;

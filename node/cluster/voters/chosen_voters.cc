@@ -30,16 +30,18 @@ bool ListPlanner::holds_our_list(const Node& node) const {
          (node.generation_heard && links_->is_reachable(node) && !node.own.unsure && voters_->names_our_list(node.own));
 }
 
-// True if this cluster was joined with another one. One sign is a slot owner with an unrelated voter list. The other
-// sign is that at least half of the slot owners hold no list. Those owners would never adopt this node's list: each of
-// them waits until a majority of the slot owners holds the list (see may_begin_with()).
+// True if the slot owners show that this cluster was joined with a second cluster.
 bool ListPlanner::has_joined_another_cluster() const {
   size_t without_list = 0;
   for (const Node* n : *nodes_) {
     if (!is_slot_owner(*n) || !n->own.meant) continue;
+    // This slot owner holds a voter list that is unrelated to this node's list.
     if (voters_->has_another_founder(*n)) return true;
     without_list += n->own.electorate_tag == 0 ? 1 : 0;
   }
+  // The second cluster may have had no list at all. A slot owner without a list adopts this node's list only after a
+  // majority of the slot owners holds it (see may_begin_with()). So if half or more of the slot owners have no list,
+  // they would wait for each other forever.
   return list().chosen && voters_->wants_primaries() && 2 * without_list >= voters_->slot_owner_count();
 }
 
@@ -65,9 +67,11 @@ bool ListPlanner::has_settled(const VoterChoice& choice) {
   return !target_.empty() && now() - target_since_ >= kTargetSettles;
 }
 
-// True if a change towards `choice` might spread the voters worse than now. Two things must hold. First, the location
-// of a present voter is unknown, so the present spread is unknown too. Second, `choice` would lose its majority if a
-// zone failed. In a cluster with a single zone, the second test is about machines.
+// True if a change towards `choice` might leave the voters less well spread than they are now.
+//
+// Suppose that this node does not know the zone or machine of some voter. choose() leaves that voter out, although the
+// present list might be well spread thanks to that voter. So `choice` is trusted only if it keeps a majority when any
+// zone fails. If at most one zone is known, it is enough that `choice` keeps a majority when any machine fails.
 bool ListPlanner::may_worsen_balance(const VoterChoice& choice) const {
   std::set<std::string_view> zones;
   bool knows_all_places = true;

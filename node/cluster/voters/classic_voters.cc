@@ -51,9 +51,11 @@ ListPlanner::Plan ListPlanner::yield_to_rival() const {
   return next;
 }
 
-// True if voters may be added now. The only voter of a new list waits briefly until all reachable nodes hold the list,
-// and then adds them all at once. A list of two voters needs both for a majority, so it could no longer change if the
-// second voter went down.
+// True if voters may be added now. Only a list with a single voter ever has to wait.
+//
+// Suppose that the single voter added the first peer that holds the list, and that peer then went down. A list of two
+// needs both voters for a majority, so the list could not grow any further. So the single voter waits until all
+// reachable Guccho peers hold a list, and adds the peers in a single change. The wait ends after kFoundingDelay.
 bool ListPlanner::may_add_newcomers() const {
   if (list().voters.size() != 1 || voters_->held_since() <= now() - kFoundingDelay) return true;
   return std::ranges::none_of(*nodes_, [&](const Node* n) {

@@ -19,8 +19,10 @@ class ListPlanner : Context {
   bool is_proposer() const;
   // Returns the next version to propose, or nullopt if the list should stay as it is.
   std::optional<bus::VoterList> next_list();
-  // True if the cluster may switch to voters chosen by zone and machine. Every node must be reachable and support the
-  // switch. The wanted set of voters must have stayed the same for a while, and must be better than the present set.
+  // True if the cluster may switch to voters chosen by zone and machine. Every node must be reachable, hold this node's
+  // list and allow the switch. The chosen set must have stayed the same for a while. The switch must also gain
+  // something: either the chosen set keeps a majority when a zone or a machine fails, or more than kMaxClassicVoters
+  // nodes vote now.
   bool may_begin_to_choose();
 
  private:

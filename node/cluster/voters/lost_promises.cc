@@ -1,9 +1,9 @@
-// Handles a voter that has lost its promises, through the loss of its state file or a soft CLUSTER RESET. The voter
-// might have helped to decide a newer voter list and forgotten that, so it stops voting.
+// Handles the case that this node has lost its promises as a voter, through the loss of its state file or a soft
+// CLUSTER RESET. This node might have helped to decide a newer voter list and forgotten that, so it stops voting.
 //
-// The voter resumes once it knows that no newer list was decided. A list is decided only when a majority has accepted
-// it. So it is enough that half of the voters say that they have accepted no newer list. Each voter says so in each of
-// its messages.
+// This node votes again once it knows that no newer list was decided. Each message says whether its sender has accepted
+// a newer list. Suppose that peers who make up half of the voters say that they have not. The remaining voters,
+// including this node, are then too few for a majority, so they cannot have decided a list.
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/voters/voters.h"
@@ -44,15 +44,17 @@ void Voters::reset(bool is_hard) {
   proposer_ = {};
 }
 
-// True if the peer is reachable, holds the same list as this node, and has accepted no next version. The peer must have
-// said so after this node lost its promises, since an older message could predate a list that this node helped to
-// decide. No check is needed for that: a restart and a reset both erase what the peers have said.
+// True if the peer is reachable, holds the same list as this node, and has accepted no next version.
+//
+// Only what the peer said after this node lost its promises may count, because the peer could have accepted a list
+// since an earlier message. `node.own` is always recent enough, since a restart or a reset of this node erases it.
 bool Voters::shows_our_list(const Node& node) const {
   return links_->is_reachable(node) && node.own.meant && is_steady_voter(node);
 }
 
-// True if the peers confirm that the slot owners vote, rather than listed nodes. The lost promises then do not matter,
-// because they were about a voter list. The epoch of this node's last vote in an election is still in nodes.conf.
+// True if the slot owners vote in this node's view, and the reachable peers confirm that no list of nodes votes. This
+// node may then vote again without waiting. Elections follow the rule of Redis, under which a voter must remember the
+// epoch of its last vote. That epoch is kept in nodes.conf, and not in the state file.
 bool Voters::peers_say_primaries_vote() const {
   if (votes_by_list() || !wants_primaries()) return false;
   bool is_told = false;

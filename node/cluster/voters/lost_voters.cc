@@ -19,8 +19,9 @@ size_t Voters::known_voters() const {
       std::ranges::count_if(list().voters, [&](const NodeId& id) { return nodes_->contains(id); }));
 }
 
-// True if this slot owner is one of two voters, and the other voter was removed by CLUSTER FORGET. One of two voters is
-// no majority, so the other voter cannot have decided anything alone, and this node may go on without it.
+// True if this node owns slots and may go on as the only voter: the list has two voters, this node and a peer that
+// CLUSTER FORGET has removed. A majority of two voters needs both, so the peer cannot have decided anything without
+// this node. But if this node may have accepted a next list, the peer could hold that list, and the result is false.
 bool Voters::is_left_alone() const {
   if (list().primaries || list().voters.size() != 2 || may_have_accepted()) return false;
   return is_on_list(list(), self_->id) && is_slot_owner(*self_) && known_voters() == 1;

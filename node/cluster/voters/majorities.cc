@@ -93,14 +93,21 @@ bool Voters::reaches_quorum() const {
   return reached.is_majority();
 }
 
-// If only the listed nodes vote, it is enough to hear half of them, since the unheard half is no majority. But the
-// heard voters must not have accepted a next list: the unheard half could be a majority of a shorter list.
+// If only the listed nodes vote, hearing exactly half of the voters can be enough, since the unheard half is no
+// majority.
+//
+// But suppose that the list is A, B, C and D, and this node hears only A and B. If a next list without A was decided, C
+// and D are a majority of that list. Such a decision needs three voters, so A or B would have accepted the next list.
+// So the heard half must be *steady*: each of its voters holds this node's list and has accepted no next list.
 bool Voters::meets_every_majority(const Tally& heard, const Tally& steady) const {
   return heard.is_majority() || (!votes_by_primaries() && !may_have_accepted() && steady.prevents_majority());
 }
 
-// True if this node might have been replaced without knowing it. This node has lost its voter list, and the slot owners
-// are too few to elect anybody. But the other nodes might still hold the list, and have elected a replacement under it.
+// True if this node might have been replaced without knowing it.
+//
+// Suppose that a cluster has one or two slot owners, and this node loses its voter list. Without a list, this node
+// assumes that the slot owners vote, and so few slot owners can elect nobody. But the peers might still hold a list on
+// which the replicas vote too. With three or more nodes, that list could have elected a replacement for this node.
 bool Voters::may_be_replaced_unseen() const {
   return is_unsure() && list().version == 0 && !is_alone_by_order_ && slot_owner_count() < kMinVoters &&
          nodes_->size() >= kMinVoters;

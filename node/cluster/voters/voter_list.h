@@ -21,11 +21,11 @@ bool is_on_list(const bus::VoterList& list, const NodeId& id);
 bool decides_by_vote(const bus::VoterList& list);
 void add_voter(bus::VoterList& list, const NodeId& id);
 
-// True if `to` is a safe next version of `from`, so that their majorities always overlap. The safe changes are:
-// - one voter is added or removed;
-// - a sole voter adds any number of others;
-// - the voting rule changes, but the voters stay the same;
-// - the change begins or ends a joint list, under which both the listed nodes and the slot owners vote.
+// True if `to` is a safe next version of `from`. These changes are safe because the old and new majorities overlap:
+// - One voter is added or removed.
+// - The voting rule changes, but the voters stay the same.
+// - A joint list begins or ends. Under a joint list, both the listed nodes and the slot owners vote.
+// A list with a single voter may also add many voters at once, because such a list elects nobody.
 // `slot_owners` must be sorted.
 bool is_one_change(const bus::VoterList& from, const bus::VoterList& to, const std::vector<NodeId>& slot_owners);
 

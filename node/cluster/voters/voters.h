@@ -79,8 +79,10 @@ class Voters : Context {
   // True if `node` holds the same list as this node and has accepted no next version. Such a *steady* voter has not
   // helped to decide a later version of the list, and has not voted under one.
   bool is_steady_voter(const Node& node) const;
-  // True if this voter is allowed to vote for a candidate to replace `primary`. False if the primary is known to use
-  // other voters than the candidate (`candidate_tag`). Two sets of voters could each elect a replica in one epoch.
+  // True if this node may vote for a candidate to replace `primary`. `candidate_tag` identifies the candidate's list.
+  // Suppose that the candidate counts votes by a different set of voters than `primary` does. A second replica might
+  // use the same set as `primary`, and each set could elect its own replica in the same epoch. So the result is false
+  // if `primary` is known to use a different set.
   bool may_elect_for(const Node& primary, uint64_t candidate_tag) const;
 
   // --- counting (majorities.cc) ---
@@ -91,9 +93,8 @@ class Voters : Context {
   size_t voter_count() const { return votes_by_list() ? list().voters.size() : slot_owner_count(); }
   size_t judges_needed() const { return (is_small_list() ? slot_owner_count() : voter_count()) / 2 + 1; }
   bool reaches_quorum() const;
-  // True if every possible majority includes one of the `heard` voters. That holds if `heard` is a majority. If only
-  // the listed nodes vote, it also holds if this node is steady (see is_steady_voter()) and `steady` counts at least
-  // half of the voters.
+  // True if every possible majority includes a voter that this node hears, so that no decision can bypass all the heard
+  // voters. `heard` counts the heard voters, and `steady` counts the heard voters for which is_steady_voter() holds.
   bool meets_every_majority(const Tally& heard, const Tally& steady) const;
   // Returns the cached counts, which may be stale. update_census() and slot_owner_count() refresh them.
   const Census& census() const { return census_; }
