@@ -52,7 +52,12 @@ bool msgpack(std::string_view input) {
   require(call(lua, values) && lua_gettop(lua) == 1);
   push_function(lua, "cmsgpack", "unpack");
   lua_insert(lua, 1);
-  require(call(lua, 1) && lua_gettop(lua) == values);
+  if (lua_pcall(lua, 1, LUA_MULTRET, 0) == 0) {
+    require(lua_gettop(lua) == values);
+  } else {
+    // As in Redis, pack() writes nil for a table that is nested in 16 others. unpack() fails if it was a map's key.
+    require(std::string_view(lua_tostring(lua, -1)) == "table index is nil");
+  }
   return true;
 }
 
