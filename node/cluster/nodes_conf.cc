@@ -180,6 +180,9 @@ Status check_whole(const NodesConf& conf) {
     taken |= n.slots;
   }
   if (selves != 1) return fail(fmt::format("nodes.conf: {} lines are marked 'myself', want exactly one", selves));
+  if (conf.self().id.is_null()) {
+    return fail("nodes.conf: this node's ID is all zeros, which means 'no node': write another ID there");
+  }
   return {};
 }
 

@@ -64,6 +64,8 @@ TEST(NodesConf, RefusesDamageByLineAndField) {
     return conf.has_value() ? "accepted" : conf.error().text;
   };
   EXPECT_EQ(changed("0a19", "0A19"), "nodes.conf line 1: bad node id: '0A1978f582afd36c55c3d4151429e43614521c28'");
+  EXPECT_EQ(changed("0a1978f582afd36c55c3d4151429e43614521c28", std::string(40, '0')),
+            "nodes.conf: this node's ID is all zeros, which means 'no node': write another ID there");
   EXPECT_EQ(changed("127.0.0.1:20002@30002", "127.0.0.1@30002"), "nodes.conf line 2: bad address: '127.0.0.1@30002'");
   EXPECT_EQ(changed("master,fail?", "master,fail!"), "nodes.conf line 2: bad flags: 'master,fail!'");
   EXPECT_EQ(changed("5463-16383", "5463-16384"), "nodes.conf line 2: bad slots: '5463-16384'");
