@@ -1,5 +1,7 @@
 // What clients send, and what the router port reads from other nodes. However the bytes are cut, the outcome is the
 // same.
+#include <algorithm>
+
 #include "node/resp/batch.h"
 #include "node/resp/parser.h"
 #include "node/resp/reply_framer.h"
@@ -52,6 +54,14 @@ std::vector<std::string> commands(std::string_view input, size_t piece, const re
   return out;
 }
 
+// As in Redis, the limit of a line applies only while the line's end has not arrived. So the pieces of an input can be
+// refused at a line that the whole input gets past.
+bool agrees(const std::vector<std::string>& in_pieces, const std::vector<std::string>& whole, bool can_exceed_limit) {
+  if (in_pieces == whole) return true;
+  return can_exceed_limit && !in_pieces.empty() && in_pieces.back().starts_with("error Protocol error: too big ") &&
+         in_pieces.size() <= whole.size() + 1 && std::equal(in_pieces.begin(), in_pieces.end() - 1, whole.begin());
+}
+
 std::vector<std::string> replies(std::string_view input, size_t piece) {
   std::vector<std::string> out;
   resp::ReplyFramer framer({.max_depth = 16, .max_line = 1024, .max_bulk = 1 << 20});
@@ -83,10 +93,11 @@ bool resp_request(std::string_view input) {
     const resp::ParserLimits limits{
         .max_bulk_length = 1 << 20, .max_arguments = 1 << 20, .max_inline = 1024, .authenticated = authenticated};
     const auto whole = commands(input, input.size(), limits);
-    require(commands(input, 1, limits) == whole);
-    require(commands(input, 7, limits) == whole);
+    const bool can_exceed_limit = input.size() > limits.max_inline;
+    require(agrees(commands(input, 1, limits), whole, can_exceed_limit));
+    require(agrees(commands(input, 7, limits), whole, can_exceed_limit));
     require(commands(input, input.size(), limits, true) == whole);
-    require(commands(input, 7, limits, true) == whole);
+    require(agrees(commands(input, 7, limits, true), whole, can_exceed_limit));
     accepted |= !whole.empty() && !whole.back().starts_with("error ");
   }
   return accepted;
