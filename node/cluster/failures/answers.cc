@@ -16,7 +16,8 @@ constexpr int kLateShare = 20;
 constexpr int kLateRoundTrips = 4;
 // A node that is told of a late answer backdates its own wait by the reported delay, up to 1/8 of the node timeout.
 constexpr int kBelievedShare = 8;
-constexpr Millis kClockSlack{500};  // as in Redis
+// An answer time from gossip is ignored if it is more than this far ahead of this node's wall clock, as in Redis.
+constexpr Millis kClockSlack{500};
 constexpr Millis kStaleBurst{100};
 constexpr Millis kTickPeriod{100};
 

@@ -5,10 +5,12 @@
 // earlier writes is listed in the *in-sync set*, which the voters store. The primary stops waiting for a listed replica
 // only when a majority has stored a set without that replica.
 //
-// States:    Off -> Gathering -> Proposed -> Open. Open begins when a majority has stored the primary's first set.
+// States:    Off -> Gathering -> Proposed -> Open. In Gathering, a primary waits for its replicas to connect. In
+//            Proposed, it has sent its first set to the voters. Open begins when a majority has stored that set.
 //            A slot owner acknowledges writes only in Off and Open. After an election or a restart it is in Gathering.
-// Messages:  AskRoster asks a voter to store a set, and RosterStored confirms it. Before dropping a running replica,
-//            the primary sends health notes that ask peers to probe the primary's client port.
+// Messages:  AskRoster asks a voter to store a set, and RosterStored confirms it. Replicas sync through the primary's
+//            client port, so even a healthy replica falls behind if that port is closed. Before the primary drops a
+//            running replica, it therefore sends health notes that ask peers to probe the port.
 // Saved:     The acceptor saves each set.
 // Waits:     Gathering waits up to 250 ms for running replicas, and with no limit for a reachable majority.
 //            A replica falls behind when its link ends, or after a node timeout without progress. Replies then wait,

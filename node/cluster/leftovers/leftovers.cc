@@ -103,7 +103,8 @@ void Leftovers::tick() {
     drop_keys(foreign_among(std::exchange(spare_, {})));
 }
 
-// Withdraws stale proofs, and drops the keys that drop_later() has queued.
+// Withdraws the proofs (the permissions to delete a slot's keys) of slots that can get new keys on this node. Then
+// drops the keys that drop_later() has queued.
 void Leftovers::review() {
   if (step_->changes.has_topology() || (self_->is_replica() && files_->will_save_state_file())) withdraw_stale_proofs();
   if (self_->is_replica()) to_drop_.reset();

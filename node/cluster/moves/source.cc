@@ -63,8 +63,8 @@ OrRefusal<void> SlotMoves::check_settled() const {
 Answer SlotMoves::handle(const request::LeaveSlots& r) {
   using enum Refusal::Kind;
   if (r.slots.empty()) {
-    // An empty request ends the move. An administrator may have reassigned some of its slots before their keys had
-    // moved, so set those keys aside.
+    // An empty request ends the move. An administrator may have given one of the move's slots to another node before
+    // the slot's keys had moved. This node may have the only copy of those keys, so it sets them aside in a file.
     SlotSet taken = leftovers_->unproven_among(std::exchange(leaving_, {}).slots);
     leftovers_->drop_keys(taken -= leftovers_->spare());
     return publish_change();

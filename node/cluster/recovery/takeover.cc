@@ -52,7 +52,8 @@ void Recovery::on_loaded(const DatasetLoaded& e) {
   // The state file has a *data generation*, a number that identifies the data that this node held as a primary. The
   // number is missing if the state file is gone, or if redis-server wrote nodes.conf.
   const bool is_known = copy_->has_generation();
-  // `was_whole` is false if this node stopped while it still waited for lost data, or if its copy is outdated.
+  // A node that starts with lost data stops naming itself as the source of its data. So `was_whole` is false if the
+  // previous process stopped before such a loss was resolved. It is also false if the copy is outdated.
   const bool was_whole = copy_->held().source == self_->id && !copy_->is_outdated();
   // Without a generation, this node cannot tell what it held. So it assumes a loss if it owns slots.
   const bool has_lost_data = is_known ? !is_complete || !was_whole : self_->owns_slots();

@@ -130,7 +130,8 @@ ListPlanner::Plan ListPlanner::step_towards(const std::vector<NodeId>& target) c
 ListPlanner::Plan ListPlanner::keep_chosen() {
   const std::vector<NodeId>& voters = list().voters;
   const auto forgotten = std::ranges::find_if(voters, [&](const NodeId& id) { return !nodes_->contains(id); });
-  // If fewer than three voters are left, not counting a forgotten one, first add any node that holds the list.
+  // `forgotten` is a voter that is no longer a member of the cluster. If the list has fewer than three other voters,
+  // add a voter before removing that one. Any node that has stored the current list will do.
   if (voters.size() - (forgotten != voters.end() ? 1 : 0) < kMinVoters) {
     if (voters.size() <= 1) return next_classic_list();
     for (const Node* n : *nodes_) {

@@ -52,9 +52,9 @@ bool Voters::shows_our_list(const Node& node) const {
   return links_->is_reachable(node) && node.own.meant && is_steady_voter(node);
 }
 
-// True if the slot owners vote in this node's view, and the reachable peers confirm that no list of nodes votes. This
-// node may then vote again without waiting. Elections follow the rule of Redis, under which a voter must remember the
-// epoch of its last vote. That epoch is kept in nodes.conf, and not in the state file.
+// True if this node and its reachable peers agree that the slot owners vote, as in Redis, and not the nodes of a voter
+// list. A voter must then remember only the epoch of its last vote. That epoch is kept in nodes.conf, so it survives
+// the loss of the state file, and this node may vote again without waiting.
 bool Voters::peers_say_primaries_vote() const {
   if (votes_by_list() || !wants_primaries()) return false;
   bool is_told = false;
