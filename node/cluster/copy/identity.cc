@@ -166,8 +166,8 @@ bool LocalCopy::leaves_emptied_shard(const Node& primary) const {
   const Node& former = self_->shard_primary();
   if (former.owns_slots() || primary.shard_id == self_->shard_id) return false;
   // The two shard IDs differ, but that does not always mean two shards. A Redis 7.0 primary has no shard ID, so each of
-  // its replicas makes up its own. A primary that has lost its state file makes up an ID too. So this node trusts its
-  // own ID only if `former` has the same ID, and the ID was not made up after such a loss.
+  // its replicas makes up its own. A primary that has lost its state file makes up a shard ID too. So this node
+  // trusts its shard ID only if `former` has the same one, and it was not made up after such a loss.
   if (former.shard_id == self_->shard_id && !has_made_up_shard_id_ && !primary.shard_id.is_null()) return true;
   // The shard IDs prove nothing, so tell the shards apart by the primaries that they had when this process started.
   const NodeId& ours = self_->primary_at_start;

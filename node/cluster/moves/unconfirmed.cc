@@ -12,8 +12,8 @@
 namespace guccho::cluster {
 namespace {
 
-// A reply waits at most this long for the replicas to confirm the new slots. A slower replica is assumed to be unable
-// to take over.
+// answer_when_known() delays its reply by at most this time. It then answers, although a replica may not know of the
+// move yet.
 constexpr Millis kReplicaPatience{1000};
 
 }  // namespace

@@ -122,8 +122,8 @@ void Reelection::learn_of_failed_candidates(const bus::Ledger& ledger) {
   for (const bus::OpenVote& vote : ledger.votes) {
     if (!is_slot_owner(*self_) || !is_for_failed_rival(vote, *self_)) continue;
     // A peer reports a vote for a candidate that is marked FAIL, so this node may need a re-election. Normally the
-    // acceptor stores the vote. But a stored vote would keep this node from accepting the claim of its own slot move,
-    // which the remaining voters could still accept. So while such a move is undecided, this node keeps the vote in
+    // acceptor stores the vote. But this node's acceptor would then refuse the claim of this node's own slot move,
+    // although that claim can still get a majority. So while such a move is undecided, this node keeps the vote in
     // `rival_during_move_`, where only is_needed() reads it.
     moves_->has_open_claim() ? void(rival_during_move_ = vote) : acceptor_->remember_vote(vote);
   }

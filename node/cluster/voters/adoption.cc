@@ -59,7 +59,8 @@ void Voters::found_list(uint64_t version, bool primaries) {
 bool Voters::may_found_small_list() const {
   if (!is_slot_owner(*self_) || slots_->assigned() < kSlotCount || wants_primaries()) return false;
   // Wait while the voters decide on a slot move (a claim). Suppose that the move has already created a third slot
-  // owner, unknown to this node. Then two slot owners are a majority, and could hold an election without this node.
+  // owner, unknown to this node. The two other slot owners are then a majority. They could decide one election, while
+  // this node decides another as the only voter of its new list.
   if (now() - slots_->changed_at() < kFoundingDelay || !acceptor_->claims().empty()) return false;
   return std::ranges::all_of(*nodes_, [&](const Node* n) {
     const bool has_no_list = n->is_guccho() && links_->is_reachable(*n) && n->own.meant && n->own.electorate_tag == 0;
