@@ -77,8 +77,8 @@ class LocalCopy : Context {
   // --- comparing copies (comparison.cc) ---
   Origin origin_of(const TimelineHistory& copy, const Node& primary) const;
   bool holds_nothing_of(const Node& primary) const;
-  // Returns whose data this node holds, for the choice of a replica that takes over. A copy that comes from another
-  // shard, or the empty data of a replica that has never synced, counts as no data.
+  // Returns whose data this node holds, for the choice of a replica that takes over. A copy from another shard counts
+  // as no data. So does an empty keyspace that this node still has from the time when it was a primary.
   HeldData offered_copy() const;
   // Returns `greater` if `first` has the better copy. Either argument may be this node.
   std::partial_ordering rank_copies(const Node& first, const Node& second) const;
