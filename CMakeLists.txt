@@ -1,6 +1,6 @@
 # Guccho: a Redis-compatible in-memory cluster and its Kubernetes operator.
 # One library per folder; the link line of a library is the dependency rule (see ARCHITECTURE.md).
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 file(STRINGS version.txt version LIMIT_COUNT 1)
 project(guccho VERSION ${version} LANGUAGES CXX)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS version.txt)
@@ -20,12 +20,17 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
+include(GucchoCompiler)
 include(GucchoTargets)
 
 find_package(Threads REQUIRED)
 find_package(fmt REQUIRED)
 find_package(spdlog REQUIRED)
 find_package(OpenSSL REQUIRED)
+find_package(absl REQUIRED)
+# Debian's Abseil, which gRPC includes too, includes <ciso646>. That header has a #warning since C++20.
+set(GUCCHO_ABSEIL_OPTIONS -Wno-cpp)
+target_compile_options(absl::config INTERFACE ${GUCCHO_ABSEIL_OPTIONS})
 
 add_subdirectory(node)
 add_subdirectory(proto)
@@ -40,7 +45,7 @@ endif()
 if(GUCCHO_BUILD_TESTS)
   enable_testing()
   find_package(GTest REQUIRED)
-  find_package(Python3 REQUIRED COMPONENTS Interpreter)
+  find_package(Python3 3.14 REQUIRED COMPONENTS Interpreter)
   include(GoogleTest)
   include(GucchoTests)
   guccho_precompiled_headers(guccho_test_headers HEADERS ${GUCCHO_TEST_HEADERS} DEPS guccho_cold_flags GTest::gtest GTest::gmock)

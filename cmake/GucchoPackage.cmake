@@ -5,6 +5,7 @@ set(package_files ${CMAKE_SOURCE_DIR}/deploy/package)
 set(generated ${CMAKE_BINARY_DIR}/generated)
 
 install(TARGETS guccho guccho-node guccho-operator)
+install(PROGRAMS ${CMAKE_BINARY_DIR}/${GUCCHO_RUNTIME_FOLDER}/libstdc++.so.6 DESTINATION ${GUCCHO_RUNTIME_FOLDER})
 install(FILES ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/kubectl-guccho TYPE BIN)  # a link to guccho
 # Made while installing, since only then the prefix is known.
 install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY COMMAND \"${GUCCHO_PYTHON}\" \"${package_files}/generate.py\"

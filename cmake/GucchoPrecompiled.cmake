@@ -1,5 +1,5 @@
 # Precompiled headers. Parsing the libraries' headers takes three quarters of the time of an ordinary file, so they are parsed
-# once for each level of optimization: g++ 12 crashes on a precompiled header of another level. The dev preset has none, so
+# once for each level of optimization: a precompiled header fits only its own level. The dev preset has none, so
 # there a file that includes less than it uses does not compile.
 set(GUCCHO_HOT_HEADERS
   <algorithm> <array> <atomic> <bit> <charconv> <chrono> <cmath> <compare> <concepts> <condition_variable> <cstddef> <cstdint>
@@ -28,11 +28,8 @@ function(guccho_precompiled_headers name)
 endfunction()
 
 function(guccho_precompile name headers)
-  # g++ 12 forgets that precompiled headers are the system's, and warns of operator+ of strings.
-  target_compile_options(${name} PRIVATE -Winvalid-pch $<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds>)
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND (GUCCHO_SANITIZE OR CMAKE_CXX_COMPILER_VERSION VERSION_GREATER 13))
-    target_compile_options(${name} PRIVATE -Wno-stringop-overflow)  # the same, in instrumented code and with g++ 14
-  endif()
+  # g++ can forget that precompiled headers are the system's, and then warns of their code.
+  target_compile_options(${name} PRIVATE -Winvalid-pch "$<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds;-Wno-stringop-overflow>")
   target_link_libraries(${name} PRIVATE fmt::fmt)  # for the macros that the header was compiled with
   target_precompile_headers(${name} REUSE_FROM ${headers})
 endfunction()

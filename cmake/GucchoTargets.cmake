@@ -14,7 +14,12 @@ set(GUCCHO_LATE_GARBAGE_COLLECTION $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heap
 target_compile_options(guccho_flags INTERFACE ${GUCCHO_LATE_GARBAGE_COLLECTION})
 if(GUCCHO_SANITIZE)
   target_compile_definitions(guccho_flags INTERFACE FMT_CONSTEVAL=)  # the release build checks the format strings
+  target_compile_definitions(guccho_flags INTERFACE XXH_NO_INLINE_HINTS=1)  # g++ cannot follow xxHash's forced inlining at -Og
   target_compile_options(guccho_flags INTERFACE -fsanitize=${GUCCHO_SANITIZE} -fno-sanitize-recover=all)
+  if(GUCCHO_SANITIZE MATCHES address)
+    # No sanitizer notices the use of an empty optional or Result, but the standard library does.
+    target_compile_definitions(guccho_flags INTERFACE _GLIBCXX_ASSERTIONS)
+  endif()
   # ASan's checks as calls compile in a fifth less time than inline ones.
   target_compile_options(guccho_flags INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param=asan-instrumentation-with-call-threshold=0>)
   # For guccho_limit_pointer_checks. A target's own options would stand before -fsanitize and have no effect.
@@ -26,7 +31,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   # Only for fuzzing; which warnings there are is g++'s to say.
   target_compile_options(guccho_flags INTERFACE -Wno-error)
 elseif(GUCCHO_SANITIZE OR CMAKE_BUILD_TYPE STREQUAL "Debug")
-  # g++ 12 finds false uses of uninitialized values: in instrumented code of <regex> and <functional>, and at -O1 in std::optional.
+  # In instrumented or barely optimized code, g++ can find false uses of uninitialized values in the standard library.
   target_compile_options(guccho_flags INTERFACE -Wno-maybe-uninitialized)
 endif()
 
@@ -35,7 +40,7 @@ endif()
 add_library(guccho_cold_flags INTERFACE)
 target_link_libraries(guccho_cold_flags INTERFACE guccho_flags)
 target_compile_options(guccho_cold_flags INTERFACE
-  "$<$<CONFIG:RelWithDebInfo>:-Og;$<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>>")  # at -Og, g++ 12 warns of std::stop_source
+  "$<$<CONFIG:RelWithDebInfo>:-Og;$<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>>")  # for the same reason
 
 include(GucchoPrecompiled)
 

@@ -23,3 +23,4 @@ add_library(guccho_admin_proto STATIC ${generated})
 target_include_directories(guccho_admin_proto SYSTEM PUBLIC ${CMAKE_CURRENT_BINARY_DIR})
 target_compile_options(guccho_admin_proto PRIVATE $<$<CONFIG:RelWithDebInfo>:-Og> ${GUCCHO_LATE_GARBAGE_COLLECTION})  # it is cold code
 target_link_libraries(guccho_admin_proto PUBLIC PkgConfig::GRPCPP protobuf::libprotobuf)
+target_compile_options(guccho_admin_proto PUBLIC ${GUCCHO_ABSEIL_OPTIONS})

@@ -12,7 +12,7 @@ set_tests_properties(servers PROPERTIES FIXTURES_SETUP servers)
 if(GUCCHO_WITH_GRPC)
   foreach(folder tidy compat integration)
     guccho_run(python.${folder} python
-      COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/run.py --under ${folder} --marked plain --jobs 4)
+      COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/run.py --under ${folder} --marked plain --jobs 4)
     set_tests_properties(python.${folder} PROPERTIES RUN_SERIAL ON TIMEOUT 1800 WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}
                          ENVIRONMENT GUCCHO_TEST_BINARIES=${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
     guccho_needs_servers(python.${folder})

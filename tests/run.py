@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Runs the Python tests (tests/**/test_*.py): every file is a process of its own, a few side by side, since they mostly
 wait for clusters. Prints one line a test, the reports of the failures, and "N passed, N failed".
 

@@ -32,6 +32,9 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2 # fetches the compiler
+        with:
+          init-shell: none
       - name: Check that the tag names this version
         run: test "$GITHUB_REF_NAME" = "v$(cat version.txt)"
       - name: Check that the registry is known

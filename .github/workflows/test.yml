@@ -61,7 +61,7 @@ jobs:
         with:
           fetch-depth: 0 # the upgrade tests build the last release from its commit
           persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2 # fetches Redis 8, rclone and Kubernetes
+      - uses: mamba-org/setup-micromamba@v2 # fetches the compilers, Redis 8, rclone and Kubernetes
         with:
           init-shell: none
       - id: cache

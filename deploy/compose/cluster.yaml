@@ -1,4 +1,4 @@
-# The cluster of compose.yaml, which replaces the value of `host`. It has no password, and keeps nothing on disk.
+# The cluster of compose.yaml, which replaces the value of `host` and writes the password. It keeps nothing on disk.
 apiVersion: guccho.io/v1
 kind: RedisCluster
 metadata:
@@ -8,7 +8,7 @@ spec:
   replicasPerPrimary: 1
   resources:
     limits: {memory: 256Mi}
+  auth: {passwordFile: /tmp/password}
   config:
-    protected-mode: 'no'
     metrics-key-names: '5'
   local: {host: ADDRESS, firstRouterPort: 7400, firstMetricsPort: 9121}

@@ -8,8 +8,15 @@ services:
     pull_policy: build
     init: true
     # The nodes listen on the container's address, which is known only once it runs.
-    entrypoint: [sh, -c, 'sed "s/ADDRESS/$$(hostname -I | cut -d" " -f1)/" /etc/guccho/cluster.yaml >/tmp/cluster.yaml && exec guccho up -f /tmp/cluster.yaml --metrics-port 9402']
+    entrypoint:
+      - sh
+      - -ec
+      - |
+        (umask 077 && printenv GUCCHO_PASSWORD >/tmp/password)
+        sed "s/ADDRESS/$$(hostname -I | cut -d" " -f1)/" /etc/guccho/cluster.yaml >/tmp/cluster.yaml
+        exec guccho up -f /tmp/cluster.yaml --metrics-port 9402
     environment:
+      GUCCHO_PASSWORD: ${GUCCHO_PASSWORD:?set it to the password that clients must give}
       XDG_STATE_HOME: /tmp
     tmpfs: [/tmp]
     ports: ['127.0.0.1:6380:7400']

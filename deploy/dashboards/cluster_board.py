@@ -62,9 +62,9 @@ def replication() -> list[Json]:
             name: f"round(sum(increase({chosen(f'guccho_{metric}_total')}[5m])))"
             for name, metric in (("failovers", "failovers"), ("elections", "elections_started"))}, COUNTS),
         Panel(6, "Slots to move").graph("none", {"slots": f"max({every('guccho_cluster_slots_to_move')})"}, COUNTS),
-        Panel(42, "Copies that an OK stands for", "With acknowledge replica, in the shard with the fewest").graph(
+        Panel(42, "Copies that an OK stands for", "In the shard with the fewest").graph(
             "short", {"copies": f"min({chosen('guccho_acknowledge_copies')} > 0)"}, COUNTS | {"noValue": "Only the primary"}),
-        Panel(43, "Bytes that wait for in-sync replicas", "With acknowledge replica").graph(
+        Panel(43, "Bytes that wait for in-sync replicas", "Replies wait for them").graph(
             "bytes", pods(chosen("guccho_unacknowledged_bytes"))),
     ]
 

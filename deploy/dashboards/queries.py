@@ -6,7 +6,7 @@ CLUSTER = 'namespace="$namespace", cluster="$cluster"'
 CHOSEN = f'{CLUSTER}, shard=~"$shard", pod=~"$pod"'
 GOOD_CONDITIONS = "Ready|ClusterFormed|SlotsAssigned"
 # These describe a cluster's setup or use, and Progressing repeats Reconciling.
-ROUTINE_CONDITIONS = "CrossSlotCommands|Deletion.*|NoCpuRequest|NoMemoryLimit|PlacementLimited|Progressing"
+ROUTINE_CONDITIONS = "CrossSlotCommands|Deletion.*|NoCpuRequest|NoMemoryLimit|PlacementLimited|Progressing|WritesAtRisk"
 
 
 def every(metric: str, matchers: str = "") -> str:
@@ -55,8 +55,7 @@ TARGETS = every("up", 'shard!=""')
 ALL_PODS = f"group by (shard, pod) ({TARGETS} or {OUT_OF_SYNC})"
 SILENT_PODS = f"{ALL_PODS} unless on (pod) {every('redis_up')}"
 LAGGING_PODS = f"{every('redis_master_link_up')} == 0"
-FULLNESS = (f"{every('redis_memory_used_bytes')} / "
-            f"({every('guccho_memory_data_limit_bytes')} > 0 or {every('redis_memory_max_bytes')} > 0)")
+FULLNESS = f"{every('redis_memory_used_bytes')} / ({every('guccho_memory_data_limit_bytes')} > 0)"
 CPU = f"{rate(every('redis_cpu_user_seconds_total'))} + {rate(every('redis_cpu_sys_seconds_total'))}"
 UNCONFIRMED_BYTES = (f"max by (shard, pod) ({every('redis_master_repl_offset')}) - "
                      f"min by (shard, pod) ({every('redis_connected_slave_offset_bytes')})")

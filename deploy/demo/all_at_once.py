@@ -1,4 +1,4 @@
-"""All six nodes of a cluster with an AOF are killed at once under writes, and their supervisors start them again."""
+"""All six nodes of a cluster are killed at once under writes, and their supervisors start them again."""
 
 import os
 import signal
@@ -41,17 +41,15 @@ class Client:
             return b""
 
 
-def kill_all(world: World, policy: str, may_lose_seconds: float, tell: Callable[[str], None]) -> list[str]:
+def kill_all(world: World, tell: Callable[[str], None]) -> list[str]:
     """Returns what was not as promised."""
     nodes = world.status()[1]
-    if any(Client(node.host, node.port).ask(f"CONFIG SET appendfsync {policy}") != b"+OK" for node in nodes):
-        return [f"appendfsync {policy} was refused"]
-    acknowledged: dict[str, float] = {}
+    acknowledged: list[str] = []
 
     def write(node: Node) -> None:
         client, count = Client(node.host, node.router_port), 0
-        while client.ask(f"SET {(key := f'{policy}:{node.port}:{count}')} 1") == b"+OK":
-            acknowledged[key] = time.monotonic()
+        while client.ask(f"SET {(key := f'{node.port}:{count}')} 1") == b"+OK":
+            acknowledged.append(key)
             count += 1
 
     writers = [threading.Thread(target=write, args=(node,), daemon=True) for node in nodes]
@@ -64,13 +62,11 @@ def kill_all(world: World, policy: str, may_lose_seconds: float, tell: Callable[
             os.kill(node.pid, number)
     for writer in writers:
         writer.join()
-    tell(f"appendfsync {policy}: SIGKILL to all {len(nodes)} nodes after {len(acknowledged):,} acknowledged writes")
+    tell(f"SIGKILL to all {len(nodes)} nodes after {len(acknowledged):,} acknowledged writes")
     if not acknowledged or not world.wait_ready(HEAL_SECONDS):
-        return [f"with {policy} the cluster took no writes, or did not come back"]
+        return ["the cluster took no writes, or did not come back"]
     back = time.monotonic() - killed
     reader = Client(nodes[0].host, nodes[0].router_port)
-    lost = [killed - moment for key, moment in acknowledged.items() if reader.ask(f"EXISTS {key}") != b":1"]
-    tell(f"appendfsync {policy}: healthy again after {back:.1f} s, {len(lost)} acknowledged writes lost"
-         + (f", all of the last {max(lost) * 1000:.0f} ms" if lost else ""))
-    broken = lost and (may_lose_seconds == 0 or max(lost) > may_lose_seconds)
-    return [f"{len(lost)} writes were lost with {policy}"] if broken else []
+    lost = sum(reader.ask(f"EXISTS {key}") != b":1" for key in acknowledged)
+    tell(f"healthy again after {back:.1f} s, {lost} acknowledged writes lost")
+    return [f"{lost} writes were lost when all nodes were killed"] if lost else []

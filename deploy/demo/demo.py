@@ -1,7 +1,7 @@
 """The demo: a cluster forms, real clients load it with a real data set, one primary is killed and one frozen under them, and
-every record is read back. Exit status 0 only if nothing was wrong that had been acknowledged and replicated, and the cluster
-ended healthy with 3 primaries and 3 replicas. Before that, all nodes of a cluster with an AOF are killed at once, and a
-primary with `acknowledge: replica` is killed while its replica stalls.
+every record is read back. Exit status 0 only if nothing was lost or wrong that had been acknowledged, and the cluster ended
+healthy with 3 primaries and 3 replicas. Before that, all nodes are killed at once, and a primary is killed while its replica
+stalls. Each cluster has the default settings.
 Started by `./dev run [--keep] [--verbose]`."""
 
 import argparse
@@ -15,16 +15,13 @@ import time
 
 import records as data
 from all_at_once import kill_all
+from redis import Redis, RedisError
 from redis.cluster import ClusterNode, RedisCluster
-from replication import Watermarks
 from stalled_replica import stall_and_kill
 from workers import CLUSTER, ROUTER, Load
 from world import ROOT, World
 
 RESOURCE = os.path.join(ROOT, "deploy", "manifests", "samples", "demo.yaml")
-
-DURABLE = os.path.join(ROOT, "deploy", "manifests", "samples", "durable.yaml")
-ACKNOWLEDGED = os.path.join(ROOT, "deploy", "manifests", "samples", "acknowledged.yaml")
 WRITERS_PER_PORT = 2
 READERS_PER_PORT = 1
 RATE = 1500            # most operations a second of each worker, so that the failures fall into the middle
@@ -74,6 +71,16 @@ def first_slot(node):
     return int(text.split()[0].split(",")[0].split("-")[0])
 
 
+def owner_port(asked, slot):
+    """The port of the slot's primary as that node sees it, or None."""
+    try:
+        with Redis(host=asked.host, port=asked.port, socket_timeout=1) as client:
+            return next((owner[1] for first, last, owner, *_ in client.execute_command("CLUSTER", "SLOTS")
+                         if first <= slot <= last), None)
+    except (RedisError, OSError):
+        return None
+
+
 class Failure:
     """One primary taken away: what was done, when, and who took over."""
 
@@ -105,9 +112,9 @@ class Demo:
 
     def run(self):
         tell = self._story.tell
-        self._prologue("part 1: data outlives its processes", DURABLE, "each node has an append-only file",
-                       lambda world: kill_all(world, "always", 0, tell) + kill_all(world, "everysec", 1, tell))
-        self._prologue("part 2: no error and no lost write", ACKNOWLEDGED, "each reply waits for the replica",
+        self._prologue("part 1: data outlives its processes", "each node has an append-only file",
+                       lambda world: kill_all(world, tell))
+        self._prologue("part 2: no error and no lost write", "each reply waits for the replica",
                        lambda world: stall_and_kill(world, tell))
         records = data.load()
         self._workload = Load(records, WRITERS_PER_PORT, READERS_PER_PORT, RATE)
@@ -138,13 +145,13 @@ class Demo:
             self._story.tell_last_details()
             tell("FAILED: " + "; ".join(self._problems))
             return 1
-        tell("PASSED: every acknowledged and replicated record was there and right, and the cluster ended healthy with 3+3")
+        tell("PASSED: every acknowledged record was there and right, and the cluster ended healthy with 3+3")
         return 0
 
-    def _prologue(self, title, resource, special, play):
+    def _prologue(self, title, special, play):
         tell = self._story.tell
-        tell(f"Guccho demo, {title} ({os.path.relpath(resource, ROOT)})")
-        world = World(resource, self._operator_says)
+        tell(f"Guccho demo, {title} ({os.path.relpath(RESOURCE, ROOT)})")
+        world = World(RESOURCE, self._operator_says)
         try:
             world.up()
             if not world.wait_ready(FORM_SECONDS):
@@ -160,10 +167,9 @@ class Demo:
         tell = self._story.tell
         _, nodes = self._world.status()
         addresses = [(node.host, node.port, node.router_port) for node in nodes]
-        self._watermarks = Watermarks([(host, port) for host, port, _ in addresses])
+        self._first_slots = sorted(first_slot(node) for node in nodes if node.role == "primary")
         load = self._workload
         tell(f"{load.writers} writers and {2 * READERS_PER_PORT} readers of redis-py begin, half on the {CLUSTER}, half on the {ROUTER}")
-        self._watermarks.start()
         load.start(addresses)
         begin = time.monotonic()
         try:
@@ -179,7 +185,6 @@ class Demo:
             raise
         finally:
             reports = load.finish(FINISH_SECONDS)
-            self._watermarks.stop()
         seconds = time.monotonic() - begin
         self._story.detail("all written; waiting for the cluster to be healthy with 3+3")
         if not self._world.wait_ready(HEAL_SECONDS):
@@ -212,7 +217,6 @@ class Demo:
         shard = first_slot(node)
         moment = time.monotonic()
         os.kill(node.pid, number)
-        self._watermarks.broke(shard, moment, time.monotonic())
         failure = Failure(number, node, shard, moment)
         self._failures.append(failure)
         self._story.tell(f"{number.name} to primary {node.place} (process {node.pid}, slots from {shard})")
@@ -222,10 +226,9 @@ class Demo:
         """Asks the surviving nodes who owns the slots now."""
         others = [node for node in nodes if node is not failure.node]
         while failure.heir is None and time.monotonic() - failure.moment < HEAL_SECONDS:
-            for shard, (_, port), _ in Watermarks([(node.host, node.port) for node in others])._shards():
-                if shard == failure.shard and port != failure.node.port:
-                    failure.took = time.monotonic() - failure.moment
-                    failure.heir = next(node for node in others if node.port == port)
+            port = owner_port(others[0], failure.shard)
+            if heir := next((node for node in others if node.port == port), None):
+                failure.took, failure.heir = time.monotonic() - failure.moment, heir
             time.sleep(0.02)
         if failure.heir is None:
             self._problems.append(f"nobody took over from {failure.node.place}")
@@ -262,16 +265,13 @@ class Demo:
     def _summary(self, load, records, reports, lost, wrong, seconds):
         from redis.crc import key_slot
         tell, detail = self._story.tell, self._story.detail
-        starts = sorted(self._watermarks.marks)
+        starts = self._first_slots
 
         def shard_of(index):
             return starts[bisect.bisect_right(starts, key_slot(records[index][0])) - 1]
 
         acknowledged = load.shared.acknowledged
-        lost_replicated = [index for index in lost
-                           if acknowledged[index] and self._watermarks.replicated(
-                               shard_of(index), load.shared.begun[index], acknowledged[index])]
-        lost_unreplicated = [index for index in lost if acknowledged[index] and index not in set(lost_replicated)]
+        lost = [index for index in lost if acknowledged[index]]
         unwritten = [index for index in range(len(records)) if not acknowledged[index]]
         wrong_reads = [entry for report in reports for entry in report.wrong]
 
@@ -293,14 +293,13 @@ class Demo:
         for port in (CLUSTER, ROUTER):
             errors = sum((report.errors for report in reports if report.port == port), start=type(reports[0].errors)())
             shown = ", ".join(f"{times} x {name}" for name, times in errors.most_common()) or "none"
-            losses = [sum(load.port_of_record(index) == port for index in indexes)
-                      for indexes in (lost_replicated, lost_unreplicated, wrong)]
-            tell(f"  {port}: lost although replicated {losses[0]}, lost before replication {losses[1]}, wrong {losses[2]}\n"
+            losses = [sum(load.port_of_record(index) == port for index in indexes) for indexes in (lost, wrong)]
+            tell(f"  {port}: lost {losses[0]}, wrong {losses[1]}\n"
                  f"    refused or uncertain, then tried again: {shown}")
         if wrong or wrong_reads:
             self._problems.append(f"{len(wrong)} records and {len(wrong_reads)} reads were wrong")
-        if lost_replicated:
-            self._problems.append(f"{len(lost_replicated)} records were lost although they were replicated")
+        if lost:
+            self._problems.append(f"{len(lost)} acknowledged records were lost")
         if unwritten:
             self._problems.append(f"{len(unwritten)} records were never acknowledged")
         if len(reports) < len(load.shared.progress):

@@ -25,7 +25,6 @@ class Shared:
     def __init__(self, records, workers):
         self.records = records
         self.acknowledged = multiprocessing.RawArray("d", len(records))  # monotonic time; 0 while not acknowledged
-        self.begun = multiprocessing.RawArray("d", len(records))         # when the call that was acknowledged was made
         self.progress = multiprocessing.RawArray("L", workers)           # operations done by each worker
         self.stop_reading = multiprocessing.RawValue("b", 0)
         self.abort = multiprocessing.RawValue("b", 0)
@@ -108,7 +107,6 @@ def write(shared, report, client, number, writers, number_of_worker, rate):
             return
         now = time.monotonic()
         report.latencies.append(now - begin)
-        shared.begun[index] = begin
         shared.acknowledged[index] = now
         shared.progress[number_of_worker] += 1
         ahead = report.begin + len(report.latencies) / rate - now
@@ -149,8 +147,9 @@ class Load:
 
     def __init__(self, records, writers_per_port, readers_per_port, rate):
         """rate: most operations a second of each worker."""
+        forking = multiprocessing.get_context("fork")
         self._workers, self._starts = [], []
-        self._reports = multiprocessing.Queue()
+        self._reports = forking.Queue()
         ports = [CLUSTER, ROUTER]
         self.writers = writers_per_port * len(ports)
         count = self.writers + readers_per_port * len(ports)
@@ -158,7 +157,7 @@ class Load:
         for worker in range(count):
             begin, give = multiprocessing.Pipe(duplex=False)
             arguments = (ports[worker % 2], begin, worker, worker < self.writers, rate)
-            self._workers.append(multiprocessing.Process(target=self._run, args=arguments, daemon=True))
+            self._workers.append(forking.Process(target=self._run, args=arguments, daemon=True))
             self._starts.append(give)
         for worker in self._workers:
             worker.start()

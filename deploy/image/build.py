@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Makes the project's image from programs that were built here: Debian's packages are one layer, the programs another.
 
 mmdebstrap, as root, makes the layer of packages. It is kept outside the checkout until the Dockerfile or Debian has
@@ -77,7 +77,7 @@ def build(out: Path, name: str, preset: str, tree: Path) -> None:
     suite = platform.freedesktop_os_release()["VERSION_CODENAME"]  # the programs need this system's libraries
     is_cross = preset == "arm64"
     architecture = "arm64" if is_cross else subprocess.check_output(["dpkg", "--print-architecture"], text=True).strip()
-    image = dockerfile.last_stage((ROOT / "Dockerfile").read_text(), suite)
+    image = dockerfile.last_stage((tree / "Dockerfile").read_text(), suite)
     base = packages_layer(image, suite, architecture)
     out.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="image.", dir=out.parent) as work:
@@ -92,7 +92,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--out", type=Path, required=True)
     parser.add_argument("--name", default="localhost/guccho:dev")
-    parser.add_argument("--tree", type=Path, default=ROOT, help="the checkout whose programs to take")
+    parser.add_argument("--tree", type=Path, default=ROOT, help="the checkout whose Dockerfile and programs to take")
     parser.add_argument("--preset", choices=("release", "arm64"), default="release", help="the build to take")
     arguments = parser.parse_args()
     build(arguments.out, arguments.name, arguments.preset, arguments.tree)

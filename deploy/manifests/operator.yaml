@@ -1,5 +1,5 @@
 # The operator for `kubectl apply --server-side -f`, made from deploy/helm/guccho-operator by deploy/manifests/render.sh.
-# Put the image that your nodes can pull in place of guccho:0.5.0.
+# Put the image that your nodes can pull in place of guccho:0.6.0.
 # This file needs Kubernetes 1.30, because it ends with the admission policy of spec.deletionProtection. On 1.28 and 1.29,
 # apply it without that policy: sed '/^apiVersion: admissionregistration/,$d' operator.yaml | kubectl apply --server-side -f -
 #
@@ -18,7 +18,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -26,7 +26,7 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
   labels:
-    app.kubernetes.io/version: 0.5.0
+    app.kubernetes.io/version: 0.6.0
   name: redisclusters.guccho.io
 spec:
   group: guccho.io
@@ -319,23 +319,26 @@ spec:
                 description: When a write counts as done. A change restarts no pod.
                 properties:
                   acknowledge:
-                    default: primary
-                    description: With replica, a reply waits until each replica that
+                    description: 'With replica, a reply waits until each replica that
                       can be elected has the write, so a failover loses no acknowledged
-                      write.
+                      write. With primary, it waits for no replica. Without it: auto,
+                      which means replica unless a member runs Redis, Valkey or a
+                      release without that mode.'
                     enum:
+                    - auto
                     - primary
                     - replica
                     type: string
                   linearizableReads:
-                    description: 'true: a read is never stale, at the cost of a round
-                      trip to the replicas. It needs acknowledge replica.'
+                    description: 'true: no read is stale, even in a forced failover,
+                      at the cost of a round trip to the replicas. It needs acknowledge
+                      auto or replica.'
                     type: boolean
                 type: object
                 x-kubernetes-validations:
-                - message: linearizableReads needs acknowledge replica
+                - message: linearizableReads needs acknowledge auto or replica
                   rule: '!has(self.linearizableReads) || !self.linearizableReads ||
-                    self.acknowledge == ''replica'''
+                    !has(self.acknowledge) || self.acknowledge != ''primary'''
               follow:
                 description: The cluster is a read-only copy of a Redis, Valkey or
                   Guccho, single or cluster. Remove the field to cut over. A cluster
@@ -649,8 +652,9 @@ spec:
               nodeTLS:
                 description: 'The links between nodes that use mutual TLS by the cluster''s
                   own CA. All adds replication, forwarding and slot moves to the bus.
-                  Without it: All with tls, else Bus for a new cluster on Kubernetes,
-                  else None.'
+                  Clients need no TLS for it. Without it: All with tls, else the default
+                  when the cluster was made. That is All on Kubernetes, and None for
+                  guccho up.'
                 enum:
                 - None
                 - Bus
@@ -671,8 +675,9 @@ spec:
                       restarts gets its keys from a replica, and a shard that loses
                       all its nodes at once loses its keys. snapshot: a snapshot file,
                       saved from time to time and before an orderly end. log: the
-                      append-only file, synced each second unless config.appendfsync
-                      says otherwise.'
+                      append-only file, which is synced before each reply unless an
+                      in-sync replica runs on another machine. A new cluster of `guccho
+                      up` gets log.'
                     enum:
                     - none
                     - snapshot
@@ -731,8 +736,8 @@ spec:
                     description: 'true: the pods of all shards are spread over Nodes
                       and zones, and the operator moves a replica''s pod when that
                       takes a majority of the voters off one Node. A change restarts
-                      the pods. Without it: status.spread, which is true unless the
-                      first release made the cluster.'
+                      the pods. Without it: status.spread, which is true for a new
+                      cluster.'
                     type: boolean
                   topologyKey:
                     default: kubernetes.io/hostname
@@ -1014,12 +1019,6 @@ spec:
                 needs nodeTLS All
               rule: '!has(self.tls) || !has(self.nodeTLS) || self.nodeTLS == ''All''
                 || self.tls.plaintext == ''Allow'''
-            - fieldPath: .durability.acknowledge
-              message: acknowledge replica needs replicas and at least three nodes.
-                Add some, or use acknowledge primary
-              rule: '!has(self.durability) || self.durability.acknowledge != ''replica''
-                || (self.replicasPerPrimary > 0 && self.primaries + self.replicasPerPrimary
-                > 2)'
             - fieldPath: .hibernate
               message: the keys would end with the pods. First set persistence.mode
                 and persistence.storage.size
@@ -1239,7 +1238,7 @@ spec:
                     type: string
                   setByClients:
                     description: Up to 100 directives and users that clients have
-                      set through the router port. New pods get them too.
+                      set through the router port. Each node saves them.
                     items:
                       type: string
                     type: array
@@ -1376,8 +1375,7 @@ spec:
                       description: The boot ID of that Node.
                       type: string
                     copies:
-                      description: 'With acknowledge replica: a primary and its in-sync
-                        replicas.'
+                      description: A primary and its in-sync replicas.
                       format: int32
                       type: integer
                     copySetAside:
@@ -1444,8 +1442,8 @@ spec:
                       description: The operator has shrunk this cache for a rollout.
                       type: boolean
                     member:
-                      description: 'With acknowledge replica: it is an in-sync replica,
-                        which has each acknowledged write.'
+                      description: It is an in-sync replica, which has each acknowledged
+                        write.
                       type: boolean
                     ordinal:
                       description: Its place in the shard, whatever its role.
@@ -1698,7 +1696,7 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
   labels:
-    app.kubernetes.io/version: 0.5.0
+    app.kubernetes.io/version: 0.6.0
   name: redisusers.guccho.io
 spec:
   group: guccho.io
@@ -1867,7 +1865,7 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
   labels:
-    app.kubernetes.io/version: 0.5.0
+    app.kubernetes.io/version: 0.6.0
   name: redisbackups.guccho.io
 spec:
   group: guccho.io
@@ -2030,7 +2028,7 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
   labels:
-    app.kubernetes.io/version: 0.5.0
+    app.kubernetes.io/version: 0.6.0
   name: redisbackupstores.guccho.io
 spec:
   group: guccho.io
@@ -2190,7 +2188,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 rules:
   - apiGroups: ['']
     resources: [nodes]
@@ -2206,7 +2204,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 rules:
   - apiGroups: [guccho.io]
     resources: [redisclusters, redisusers, redisbackupstores]
@@ -2262,7 +2260,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     rbac.authorization.k8s.io/aggregate-to-admin: 'true'
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
 rules:
@@ -2281,7 +2279,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     rbac.authorization.k8s.io/aggregate-to-view: 'true'
 rules:
   - apiGroups: [guccho.io]
@@ -2296,7 +2294,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: guccho-system-guccho-operator-machines}
 subjects:
   - kind: ServiceAccount
@@ -2310,7 +2308,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: guccho-system-guccho-operator}
 subjects:
   - kind: ServiceAccount
@@ -2326,7 +2324,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -2341,7 +2339,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -2355,7 +2353,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: guccho-operator-lease}
 subjects:
   - kind: ServiceAccount
@@ -2370,7 +2368,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: guccho-system-guccho-operator-machines}
 subjects:
   - kind: ServiceAccount
@@ -2385,7 +2383,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   replicas: 1
   selector:
@@ -2404,12 +2402,12 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: operator
-          image: guccho:0.5.0
+          image: guccho:0.6.0
           imagePullPolicy: IfNotPresent
           command: [guccho-operator]
           args:
             - --backend=kubernetes
-            - --node-image=guccho:0.5.0
+            - --node-image=guccho:0.6.0
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}

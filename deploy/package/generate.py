@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Makes manual pages and completions from what the programs' --help prints, and the systemd units.
 
   generate.py BUILT_PROGRAMS INSTALLED_PROGRAMS OUT

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Makes the reference pages of docs/ from the tables of the node and the operator, and from the CRD.
 
   reference.py BUILT_PROGRAMS OUT

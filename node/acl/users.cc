@@ -3,6 +3,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <optional>
 
 #include "node/base/encoding.h"
@@ -80,6 +81,43 @@ Users::Users(const Rules& rules) {
   put(User::all_powerful(rules));
 }
 
+Users::Bucket& Users::unshare_bucket_of(std::string_view name) {
+  std::shared_ptr<const Bucket>& shared = buckets_[bucket_of(name)];
+  const auto own = shared != nullptr ? std::make_shared<Bucket>(*shared) : std::make_shared<Bucket>();
+  shared = own;
+  return *own;
+}
+
+std::vector<UserRef> Users::all() const {
+  std::vector<UserRef> users;
+  for (const auto& bucket : buckets_) {
+    if (bucket == nullptr) continue;
+    for (const auto& [name, user] : *bucket) users.push_back(user);
+  }
+  std::ranges::sort(users, {}, &User::name);
+  return users;
+}
+
+// Both maps have the same order, so one pass over the two finds the differences.
+std::vector<std::string> Users::replaced_since(const Users& old) const {
+  static const Bucket kEmpty;
+  std::vector<std::string> names;
+  for (size_t i = 0; i < kBuckets; ++i) {
+    if (old.buckets_[i] == nullptr || old.buckets_[i] == buckets_[i]) continue;
+    const Bucket& now = buckets_[i] != nullptr ? *buckets_[i] : kEmpty;
+    auto at = now.begin();
+    for (const auto& [name, user] : *old.buckets_[i]) {
+      while (at != now.end() && at->second != user && at->first <= name) ++at;
+      if (at == now.end() || at->second != user) {
+        names.push_back(name);
+      } else {
+        ++at;
+      }
+    }
+  }
+  return names;
+}
+
 void Users::put(User user) {
   const std::string name = user.name();
   const UserRef shared = std::make_shared<const User>(std::move(user));
@@ -87,12 +125,14 @@ void Users::put(User user) {
     default_ = shared;
     open_ = false;
   }
-  users_.insert_or_assign(name, shared);
+  unshare_bucket_of(name).insert_or_assign(name, shared);
 }
 
 UserRef Users::find(std::string_view name) const {
-  const auto it = users_.find(name);
-  return it == users_.end() ? nullptr : it->second;
+  const auto& bucket = buckets_[bucket_of(name)];
+  if (bucket == nullptr) return nullptr;
+  const auto it = bucket->find(name);
+  return it == bucket->end() ? nullptr : it->second;
 }
 
 UserRef Users::find_login(std::string_view name) const {
@@ -124,9 +164,8 @@ Status Users::set(const Rules& rules, std::string_view name, std::span<const std
 }
 
 bool Users::remove(std::string_view name) {
-  const auto it = users_.find(name);
-  if (it == users_.end() || name == kDefaultUser) return false;
-  users_.erase(it);
+  if (find(name) == nullptr || name == kDefaultUser) return false;
+  unshare_bucket_of(name).erase(std::string(name));
   return true;
 }
 
@@ -188,7 +227,7 @@ Result<Users> Users::parse(const Rules& rules, std::string_view text, const std:
 
 std::vector<std::string> Users::lines() const {
   std::vector<std::string> lines;
-  for (const auto& [name, user] : users_) lines.push_back("user " + name + " " + user->describe());
+  for (const UserRef& user : all()) lines.push_back("user " + user->name() + " " + user->describe());
   return lines;
 }
 

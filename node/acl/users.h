@@ -1,11 +1,13 @@
 // All users of a node: an immutable value; each change makes a new one that shares the users that did not change.
 #pragma once
 
+#include <array>
 #include <map>
 #include <memory>
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "node/acl/user.h"
 #include "node/base/node_user.h"
@@ -28,7 +30,9 @@ class Users {
   UserRef find_login(std::string_view name) const;
   const UserRef& default_user() const { return default_; }
   // In the order of names.
-  const std::map<std::string, UserRef, std::less<>>& all() const { return users_; }
+  std::vector<UserRef> all() const;
+  // The names of the users of `old` that were set or removed on the way to this value.
+  std::vector<std::string> replaced_since(const Users& old) const;
 
   // The user with this password, if it is enabled; else null.
   UserRef authenticate(std::string_view name, std::string_view password) const;
@@ -54,9 +58,15 @@ class Users {
   std::vector<std::string> lines() const;
 
  private:
+  using Bucket = std::map<std::string, UserRef, std::less<>>;
+  static constexpr size_t kBuckets = 128;
+
+  static size_t bucket_of(std::string_view name) { return std::hash<std::string_view>()(name) % kBuckets; }
+  Bucket& unshare_bucket_of(std::string_view name);
   void put(User user);
 
-  std::map<std::string, UserRef, std::less<>> users_;
+  // Copies of this value share the buckets, so a change copies only one bucket's users. Null: empty.
+  std::array<std::shared_ptr<const Bucket>, kBuckets> buckets_;
   UserRef default_;
   UserRef node_;  // null: none
   bool open_ = false;

@@ -63,6 +63,7 @@ struct StatusFacts {
   std::string_view persistence;      // "none", "snapshot" or "log"
   std::string hash_seed_digest;
   std::vector<std::string> set_by_clients;
+  std::vector<NodeId> settings_differ_from;
   UnixMillis clock{};
   ReplOffset offset{};
   ReplicationLink link = ReplicationLink::kNone;

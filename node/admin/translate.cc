@@ -114,6 +114,7 @@ void set_view(const View& view, v1::NodeStatus* out) {
   out->mutable_electorate()->set_joint(electorate.voters.joint);
   out->mutable_electorate()->set_wants_classic(view.placement.wants_classic);
   out->set_machine(view.placement.machine);
+  out->set_acknowledge_fallback(std::string(view.acknowledge_fallback));
   out->set_shard_waits(std::string(view.shard_waits));
 }
 
@@ -213,6 +214,7 @@ void to_proto(const StatusFacts& facts, uint64_t fencing_term, v1::NodeStatus* o
   out->set_persistence(std::string(facts.persistence));
   out->set_hash_seed_digest(facts.hash_seed_digest);
   for (const std::string& name : facts.set_by_clients) out->add_set_by_clients(name);
+  for (const NodeId& id : facts.settings_differ_from) out->add_settings_differ_from(id.str());
   out->set_clock_ms(facts.clock.time_since_epoch().count());
   for (const char* name : kCapabilities) out->add_capabilities(name);
   out->set_replication_offset(facts.offset.value);

@@ -6,7 +6,7 @@
 
 namespace guccho::app {
 
-// Returns 0 for an empty text, which keeps the hash order of releases before 0.4.0.
+// Returns 0 for an empty text, which keeps the hash order of a cluster that was made without a seed.
 uint64_t seed_number(const std::string& hash_seed);
 // Equal for equal seeds, and tells nothing about their number. Empty for an empty text.
 std::string seed_digest(const std::string& hash_seed);

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <climits>
 #include <clocale>
@@ -23,9 +24,10 @@
 #include "node/config/live_settings.h"
 #include "node/config/load.h"
 #include "node/files/data_dir.h"
-#include "node/files/group_access.h"
+#include "node/files/file_access.h"
 #include "node/files/text_file.h"
 #include "node/machine/machine.h"
+#include "node/persistence/set_aside.h"
 #include "node/runtime/node.h"
 #include "node/store/name_hash.h"
 #include "node/supervise/supervisor.h"
@@ -128,7 +130,7 @@ int main(int argc, char** argv) {
   }
   std::setlocale(LC_COLLATE, "");  // for SORT ALPHA and the order of included files, before there are threads
   Result<config::Loaded> loaded =
-      config::load(*line, {.read = read_file, .matching = machine::matching_files}, defaults);
+      config::load(*line, {.read = read_file, .matching = machine::matching_files, .exists = files::may_exist}, defaults);
   if (!loaded) return refuse(loaded.error().text);
 
   store::set_hash_seed(app::seed_number(loaded->config.hash_seed));
@@ -140,10 +142,14 @@ int main(int argc, char** argv) {
   Result<std::string> dir = files::enter_directory(options.config.dir);
   if (!dir) return refuse(dir.error().text);
   options.config.dir = *dir;
-  // The operator sets a variable, since an image of an older release would refuse a directive.
+  // Only the operator sets this variable.
   if (const char* site_file = std::getenv("GUCCHO_SITE_FILE")) {
     options.site_file = site_file;
-    files::share_with_group(*dir);
+    files::restrict_to_group(*dir);
+  } else {
+    const config::Config& c = options.config;
+    files::restrict_to_owner(*dir, std::array{c.dbfilename, c.appendfilename, c.appenddirname, c.cluster_config_file,
+                                              std::string(guccho::persistence::kSetAsideFolder)});
   }
   if (Status s = add_live_settings(options); !s) return refuse(s.error().text);
   const config::Supervised supervised = options.config.supervised;

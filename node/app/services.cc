@@ -17,6 +17,7 @@
 #include "node/migration/slot_moves.h"
 #include "node/net/tls.h"
 #include "node/replication/replication.h"
+#include "node/runtime/state/setting_rules.h"
 #include "node/supervise/identity.h"
 
 namespace guccho::app {
@@ -43,7 +44,9 @@ void add_data(runtime::Node& node, admin::StatusFacts& facts) {
       policy == Policy::kAllkeysLru || policy == Policy::kAllkeysLfu || policy == Policy::kAllkeysRandom;
   facts.persistence = config->appendonly ? "log" : config->save.empty() ? "none" : "snapshot";
   facts.hash_seed_digest = seed_digest(config->hash_seed);
-  facts.set_by_clients = node.state().shared_settings.names_to_show(*config, *node.state().users.current());
+  facts.set_by_clients = node.state().shared_settings.read(
+      [&](const settings::Table& table) { return runtime::names_to_show(table, *config); });
+  facts.settings_differ_from = node.state().shared_settings.differing_members();
   facts.clock = wall_now();
   uint64_t own_keys = 0;
   for (uint16_t slot = 0; slot < kSlotCount; ++slot) {

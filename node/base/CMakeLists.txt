@@ -2,7 +2,10 @@ guccho_library(guccho_base
   SOURCES clock.cc crc.cc encoding.cc glob.cc intake_mark.cc log.cc memory_limit.cc memory_reservation.cc
     pages.cc random.cc real.cc spelling.cc version.cc wakeup.cc words.cc
   DEPS fmt::fmt spdlog::spdlog)
+find_library(UTF8PROC_LIBRARY utf8proc REQUIRED)
+target_link_libraries(guccho_base PRIVATE ${UTF8PROC_LIBRARY})
 # One file knows the release number, so a new number recompiles only that file.
+string(REPLACE "." "," version_numbers ${PROJECT_VERSION})
 set_source_files_properties(version.cc PROPERTIES
-  COMPILE_DEFINITIONS GUCCHO_VERSION="${PROJECT_VERSION}" SKIP_PRECOMPILE_HEADERS ON)
+  COMPILE_DEFINITIONS "GUCCHO_VERSION=\"${PROJECT_VERSION}\";GUCCHO_VERSION_NUMBERS=${version_numbers}" SKIP_PRECOMPILE_HEADERS ON)
 guccho_compile_apart(version.cc)

@@ -1,4 +1,4 @@
-// Copying bytes. g++ 12 compiles std::ranges::copy from a const range into a loop over single bytes.
+// Copying bytes. Unlike memmove, it takes an empty view whose pointer is null.
 #pragma once
 
 #include <cstring>

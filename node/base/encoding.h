@@ -8,8 +8,8 @@
 
 namespace guccho {
 
-// Without a byte-order mark, and in UTF-8 if it was UTF-16, which is known by its mark or by the zero byte beside the
-// first character. Lines that all end in CR alone end in LF. Other bytes stay: a password may hold any.
+// Removes UTF-8's byte order mark. UTF-16's mark or a zero byte is an error, to which the caller adds the file's name.
+// In a file without LF, each CR becomes LF. CRLF and all other bytes stay, since a password need not be UTF-8.
 Result<std::string> text_of_file(std::string_view bytes);
 // Likewise, and what is no UTF-8 is an error that names the line.
 Result<std::string> utf8_of(std::string_view bytes);

@@ -12,7 +12,7 @@ NodeId Rng::node_id() {
   text.reserve(NodeId::kLength);
   constexpr char kHex[] = "0123456789abcdef";
   while (text.size() < NodeId::kLength) text.push_back(kHex[next() >> 60]);
-  return *NodeId::parse(text);
+  return NodeId::parse(text).value();
 }
 
 uint64_t random_seed() {
@@ -29,7 +29,7 @@ NodeId random_node_id() {
     const uint64_t word = random_seed();
     for (int shift = 0; shift < 64 && text.size() < NodeId::kLength; shift += 4) text.push_back(kHex[(word >> shift) & 15]);
   }
-  return *NodeId::parse(text);
+  return NodeId::parse(text).value();
 }
 
 }  // namespace guccho

@@ -2,12 +2,14 @@
 #pragma once
 
 #include <array>
+#include <cstdint>
 #include <string_view>
 
 namespace guccho {
 
-// Three numbers, such as "0.2.0".
+// Three numbers, such as "1.2.3".
 std::string_view release_version();
+std::array<uint8_t, 3> release_numbers();
 
 // The version of Redis whose commands and replies this server gives, as clients are told (HELLO, INFO).
 inline constexpr std::string_view kRedisVersion = "7.4.0";

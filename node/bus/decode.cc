@@ -110,6 +110,9 @@ std::optional<std::string> decode_human_name(std::string_view data) {
 
 GenerationInfo decode_generation(Reader& in) {
   const auto w = in.pod<wire::Generation>(Reject::kBadExtension);
+  const auto optional_number = [&in] {
+    return in.left() >= sizeof(wire::Be64) ? in.pod<wire::Be64>(Reject::kBadExtension).get() : 0;
+  };
   return {.generation = DataGeneration(w.generation.get()),
           .base = DataGeneration(w.base.get()),
           .awaiting_takeover = (w.flags & 1) != 0,
@@ -119,10 +122,11 @@ GenerationInfo decode_generation(Reader& in) {
           .held_generation = DataGeneration(w.held_generation.get()),
           .held_partial = (w.flags & 4) != 0,
           .receiving = (w.flags & 8) != 0,
-          .boot = in.left() >= sizeof(wire::Be64) ? in.pod<wire::Be64>(Reject::kBadExtension).get() : 0,
+          .boot = optional_number(),
           .keeps_roster = (w.flags & 16) != 0,
           .names_non_member = (w.flags & 32) != 0,
-          .files_fail = (w.flags & 64) != 0};
+          .files_fail = (w.flags & 64) != 0,
+          .kernel = optional_number()};
 }
 
 // A history whose offsets are out of order counts as unknown.
@@ -360,6 +364,10 @@ ClaimBody decode_claim_body(Reader& in) {
   return body;
 }
 
+bool has_own_mark(const wire::Header& w) {
+  return std::memcmp(w.own_mark, wire::kOwnMark, sizeof(w.own_mark)) == 0;
+}
+
 Header decode_header(const wire::Header& w, MessageType type) {
   Header h{.type = type,
            .sender = get_name(w.sender),
@@ -375,9 +383,8 @@ Header decode_header(const wire::Header& w, MessageType type) {
            .cluster_ok = w.state == 0,
            .message_flags = w.message_flags[0]};
   if (const NodeId primary = get_optional_name(w.primary); !primary.is_null()) h.primary = primary;
-  if (std::memcmp(w.own_mark, wire::kOwnMark, sizeof(w.own_mark)) == 0) {
-    h.own = OwnHeader{.version = w.own_version,
-                      .release = {.major = w.own_release[0], .minor = w.own_release[1], .patch = w.own_release[2]},
+  if (has_own_mark(w)) {
+    h.own = OwnHeader{.release = {.major = w.own_release[0], .minor = w.own_release[1], .patch = w.own_release[2]},
                       .electorate_tag = w.own_electorate_tag.get(),
                       .electorate_digest = w.own_electorate_digest.get(),
                       .list_accepted = (w.own_flags & 1) != 0,
@@ -388,11 +395,11 @@ Header decode_header(const wire::Header& w, MessageType type) {
                       .has_data = (w.own_flags & 32) != 0,
                       .has_databases = (w.own_flags & 64) != 0,
                       .stands = (w.own_flags & 128) != 0,
-                      .needed_silence_s = w.own_needed_silence.get(),
                       .incarnation = w.own_incarnation.get(),
                       .rejects_incarnation = (w.own_admission & 1) != 0,
                       .knows_all_owners = (w.own_admission & 2) != 0,
                       .disputes_slots = (w.own_admission & 4) != 0};
+    *h.own.*OwnHeader::duration_in(h.type) = w.own_duration.get();
   }
   return h;
 }
@@ -410,12 +417,11 @@ Body decode_body(MessageType type, const wire::Header& header, Reader& in) {
     case MessageType::kPublish:
     case MessageType::kPublishShard:
       return decode_publish(in);
+    case MessageType::kFailoverAuthRequest:
     case MessageType::kFailoverAuthAck:
-      return in.left() != 0 && header.own_version >= OwnHeader::kClaimVersion ? Body(decode_claim_body(in)) : Body();
+      return in.left() != 0 && has_own_mark(header) ? Body(decode_claim_body(in)) : Body();
     case MessageType::kClaim:
       return decode_claim_body(in);
-    case MessageType::kFailoverAuthRequest:
-      return in.left() != 0 && header.own_version >= OwnHeader::kClaimVersion ? Body(decode_claim_body(in)) : Body();
     case MessageType::kManualFailoverStart:
     case MessageType::kAlive:
       return EmptyBody{};

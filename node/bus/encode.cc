@@ -89,9 +89,13 @@ std::string encode_generation(const GenerationInfo& info) {
                                  (info.held_partial ? 4 : 0) | (info.receiving ? 8 : 0) | (info.keeps_roster ? 16 : 0) |
                                  (info.names_non_member ? 32 : 0) | (info.files_fail ? 64 : 0));
   std::string out(bytes_of(g));
-  wire::Be64 boot{};
-  boot.set(info.boot);
-  if (info.boot != 0) append(out, boot);
+  const auto append_number = [&out](uint64_t value) {
+    wire::Be64 number{};
+    number.set(value);
+    append(out, number);
+  };
+  if (info.boot != 0 || info.kernel != 0) append_number(info.boot);
+  if (info.kernel != 0) append_number(info.kernel);
   return out;
 }
 
@@ -207,13 +211,13 @@ wire::Header encode_header(const Header& h) {
   w.message_flags[0] = h.message_flags;
   if (h.own) {
     std::memcpy(w.own_mark, wire::kOwnMark, sizeof(w.own_mark));
-    w.own_version = h.own->version;
+    w.own_dialect = wire::kOwnDialect;
     w.own_release[0] = h.own->release.major;
     w.own_release[1] = h.own->release.minor;
     w.own_release[2] = h.own->release.patch;
     w.own_electorate_tag.set(h.own->electorate_tag);
     w.own_electorate_digest.set(h.own->electorate_digest);
-    w.own_needed_silence.set(h.own->needed_silence_s);
+    w.own_duration.set(*h.own.*OwnHeader::duration_in(h.type));
     w.own_incarnation.set(h.own->incarnation);
     w.own_admission = static_cast<uint8_t>((h.own->rejects_incarnation ? 1 : 0) | (h.own->knows_all_owners ? 2 : 0) |
                                            (h.own->disputes_slots ? 4 : 0));

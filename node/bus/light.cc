@@ -12,7 +12,7 @@ namespace {
 using Type = LightFrame::Type;
 
 bool has_text(Type type) {
-  return type == Type::kMessage || type == Type::kShardMessage;
+  return type == Type::kMessage || type == Type::kShardMessage || type == Type::kSetting;
 }
 
 }  // namespace
@@ -27,7 +27,7 @@ std::expected<LightFrame, Reject> decode_light(std::string_view bytes) {
   std::memcpy(&head, bytes.data(), sizeof head);
   if (!is_light(bytes)) return std::unexpected(Reject::kBadSignature);
   if (head.total_length.get() != bytes.size()) return std::unexpected(Reject::kBadLength);
-  if (head.type < std::to_underlying(Type::kListen) || head.type > std::to_underlying(Type::kHeartbeatDelta))
+  if (head.type < std::to_underlying(Type::kListen) || head.type > std::to_underlying(Type::kSettingsSummary))
     return std::unexpected(Reject::kUnknownType);
   const auto type = static_cast<Type>(head.type);
   const uint64_t number = head.number.get();

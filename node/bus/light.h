@@ -1,5 +1,5 @@
 // Light frames pass between Guccho nodes. They share a link with whole messages, and have no header of 2 kB. They carry
-// pub/sub (docs/internals/pubsub.md) and shortened messages (delta.h).
+// pub/sub (docs/internals/pubsub.md), shortened messages (delta.h) and shared settings.
 #pragma once
 
 #include <cstdint>
@@ -29,12 +29,17 @@ struct LightFrame {
     // From both: a whole message of `number` bytes, as its differences from the last heartbeat (delta.h).
     kDelta = 10,
     kHeartbeatDelta = 11,
+    // From the node that accepted a link in plain text: open it again with a key (node/guard).
+    kProofRequired = 12,
+    // From both (node/settings/exchange.h).
+    kSetting = 13,
+    kSettingsSummary = 14,
   };
 
   Type type = Type::kReceipt;
   int64_t number = 0;
   std::string_view name = {};
-  std::string_view text = {};  // of a message
+  std::string_view text = {};  // of a message or a setting
 };
 
 // For bytes that Framer has returned.

@@ -1,6 +1,7 @@
 // A message of the Redis Cluster bus as a value: what codec.h reads from and writes to the wire (wire.h has the bytes).
 #pragma once
 
+#include <compare>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -56,32 +57,20 @@ enum MessageFlag : uint8_t {
   kMessageExtensions = 1 << 2,
 };
 
-// The number of a Guccho release. All zero: the sender does not tell it, as 0.1.0 does not.
+// The number of a Guccho release.
 struct Release {
   uint8_t major = 0;
   uint8_t minor = 0;
   uint8_t patch = 0;
-  friend bool operator==(const Release&, const Release&) = default;
+  friend auto operator<=>(const Release&, const Release&) = default;
 };
 
 // What a Guccho node writes into the header bytes that Redis leaves zero and never reads (notused1). The mark itself is
 // in every message we send; the fields about votes are zero unless the receiver is known to be Guccho.
 struct OwnHeader {
-  // Each version is the dialect of a release. Versions 3, 5 and 6 were never released.
-  // From this version on a node has databases, takes keys of several slots in one command, and knows CLUSTER ROUTER.
-  static constexpr uint8_t kOneServerVersion = 2;
-  // From this version on a node knows ClaimBody and Roster, and keeps the outcomes of forwarded writes.
-  static constexpr uint8_t kClaimVersion = 4;
-  // From this version on a node knows kAlive, refusals of votes, re-elections, `needed_silence_s`, Placement, chosen
-  // voters, probes of replicas, tentative locks, light frames and Digests.
-  static constexpr uint8_t kHealingVersion = 7;
-  // From this version on a node knows HistoryInfo, Witness, incarnations, disputes about slots and health notes.
-  static constexpr uint8_t kHistoryVersion = 8;
-
-  uint8_t version = kHistoryVersion;  // of our dialect; a greater one is read as this one
   Release release = {};
   uint64_t electorate_tag = 0;     // names the voter list that the sender knows (voters.h); 0: none
-  uint32_t electorate_digest = 0;  // of what that list says; 0: none, or the sender's version does not tell it
+  uint32_t electorate_digest = 0;  // of what that list says; 0: none
   // It accepted a successor of that list, which may have been decided: it may vote by another one soon.
   bool list_accepted = false;
   bool unsure = false;   // it holds that list and does not know what it did by it
@@ -91,15 +80,26 @@ struct OwnHeader {
   bool in_handshake = false;   // the sender does not list the receiver yet
   bool has_data = false;       // it holds keys, or knows an owner of slots
   bool has_databases = false;  // it holds keys in other databases than 0
-  bool stands = false;         // it has asked for votes, and may still win by them
+  // It has asked for votes, and may still win by them. A receiver that has heard of the win then knows that the header
+  // is outdated, although the header has the election's epoch.
+  bool stands = false;
   // In a request for a vote: the copy is too old if the voter has heard the primary serve within so many seconds.
   uint32_t needed_silence_s = 0;
+  uint32_t pause_ms = 0;  // in MFSTART: the sender may win by the pause for so long; 0: not told
+  // In a PING: the sender's clock. In its PONG: the end of the lease on that clock, or 0 (leases.h).
+  uint32_t lease_time = 0;
   // For incarnations.h and admission.cc. Strangers get these too.
-  uint32_t incarnation = 0;          // a random number for one start of the sender; 0: its version does not tell
+  uint32_t incarnation = 0;          // a random number for one start of the sender; never 0
   bool rejects_incarnation = false;  // another process answers under the receiver's name
   bool knows_all_owners = false;     // each slot has an owner in the sender's view
   bool disputes_slots = false;       // in a MEET: the sender knows other owners of the receiver's slots
   friend bool operator==(const OwnHeader&, const OwnHeader&) = default;
+
+  // The three times share one field on the wire, and the message's type says which one that is.
+  static uint32_t OwnHeader::* duration_in(MessageType type) {
+    if (type == MessageType::kPing || type == MessageType::kPong) return &OwnHeader::lease_time;
+    return type == MessageType::kManualFailoverStart ? &OwnHeader::pause_ms : &OwnHeader::needed_silence_s;
+  }
 };
 
 struct Header {
@@ -157,6 +157,7 @@ struct GenerationInfo {
   bool keeps_roster = false;      // a primary: its replies wait for its members
   bool names_non_member = false;  // `candidate` may lack acknowledged writes
   bool files_fail = false;        // it cannot write its data files
+  uint64_t kernel = 0;            // to its primary: a digest of its kernel's boot ID; 0: not told
   friend bool operator==(const GenerationInfo&, const GenerationInfo&) = default;
 };
 

@@ -44,6 +44,8 @@ inline constexpr size_t kIpLength = 46;  // INET6_ADDRSTRLEN: text, zero-termina
 // How a Guccho node is known: these bytes at the start of `notused1`, which Redis zeroes when it writes and never reads
 // (tried on 7.0.15: no warning, no effect).
 inline constexpr char kOwnMark[4] = {'G', 'U', 'C', 'C'};
+// Release 0.5.0 sends its own kinds of messages only to a peer that tells this number, or a greater one.
+inline constexpr uint8_t kOwnDialect = 8;
 
 struct Header {
   char signature[4];  // "RCmb"
@@ -61,14 +63,14 @@ struct Header {
   char ip[kIpLength];         // empty: to be taken from the socket
   Be16 extensions;            // number of extensions after the gossip entries
   char own_mark[4];           // here `notused1` begins: 30 bytes that Redis leaves zero
-  uint8_t own_version;
+  uint8_t own_dialect;  // kOwnDialect
   uint8_t
       own_flags;  // bit 0: a successor of the voter list was accepted; bit 1: votes are counted by the list; bit 2:
                   // these are meant; bit 3: what the sender did by that list is not known; bits 4 to 7: see OwnHeader
   Be64 own_electorate_tag;
   Be32 own_electorate_digest;
   uint8_t own_release[3];  // major, minor, patch
-  Be32 own_needed_silence;  // seconds
+  Be32 own_duration;       // in MFSTART the pause in milliseconds, else the needed silence in seconds
   Be32 own_incarnation;
   // Bit 0: rejects the receiver's incarnation, 1: knows all owners, 2: disputes slots. Here `notused1` ends.
   uint8_t own_admission;
@@ -200,7 +202,7 @@ struct Generation {
   uint8_t flags;
   uint8_t zero[7];
 };
-static_assert(sizeof(Generation) == 112);  // a Be64 with the boot may follow
+static_assert(sizeof(Generation) == 112);  // a Be64 with the boot may follow, and then one with the kernel
 
 // Followed by the Timelines.
 struct History {
@@ -300,8 +302,8 @@ struct OpenVote {
   Be64 epoch;
 };
 
-// May end a CLAIM between nodes that know rosters. Followed by the Rosters. Between nodes that know histories, a vote
-// may then have a witness: a Be64 with its age in milliseconds, and a History.
+// May end a CLAIM. Followed by the Rosters. A vote may then have a witness:
+// a Be64 with its age in milliseconds, and a History.
 struct RosterHead {
   Be64 boot;
   uint8_t accepts_loss;

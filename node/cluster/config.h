@@ -13,6 +13,9 @@ namespace guccho::cluster {
 // cluster-preferred-endpoint-type
 enum class EndpointType { kIp, kHostname, kUnknownEndpoint };
 
+// kAuto is kReplica, unless a member cannot take part in that mode (in_sync/mode.cc).
+enum class Acknowledge : uint8_t { kPrimary, kReplica, kAuto };
+
 // What this node says about how to reach it. Empty or 0: not announced, found out or left out.
 struct Announce {
   std::string ip;         // cluster-announce-ip; empty: peers take it from the socket
@@ -43,8 +46,14 @@ struct Config {
   bool allow_reads_when_down = false;
   bool allow_pubsubshard_when_down = true;
   bool replica_no_failover = false;
-  bool acknowledge_replica = false;  // in_sync_replicas.h
-  bool classic_voters = false;       // chosen_voters.cc
+  Acknowledge acknowledge = Acknowledge::kPrimary;  // in_sync_replicas.h
+  // A stalled replica is dropped after the node timeout, or after half of the time that a reply may wait.
+  Millis longest_reply_wait{5000};
+  // These three are for `appendfsync auto` (in_sync/machines.cc).
+  bool syncs_without_second_machine = false;
+  uint64_t kernel = 0;  // a digest of the kernel's boot ID; 0: unknown
+  bool assumes_separate_machines = false;
+  bool classic_voters = false;  // chosen_voters.cc
   bool tls_cluster = false;  // the bus uses TLS: then the base port on the wire is the TLS port
   EndpointType preferred_endpoint = EndpointType::kIp;
   // For the view: see there.
@@ -54,7 +63,8 @@ struct Config {
   Millis manual_failover_timeout{5000};
   // How often a View is published when only times, offsets and counters changed. Other changes are published at once.
   Millis view_refresh{1000};
-  bool may_be_lone = false;  // cluster-enabled is not yes (admission.cc)
+  bool may_be_lone = false;  // the node started without `cluster-enabled yes` (admission.cc)
+  bool stays_lone = false;   // cluster-enabled is still no, so a lone node refuses each MEET
   friend bool operator==(const Config&, const Config&) = default;
 };
 

@@ -18,8 +18,10 @@ class Availability;
 class Election;
 class FailureDetector;
 class Gossip;
+class GuardedOrders;
 class InSyncReplicas;
 class Incarnations;
+class Leases;
 class Leftovers;
 class Links;
 class LocalCopy;
@@ -66,6 +68,8 @@ struct Context {
   Pointer<Recovery> recovery_;
   Pointer<Roles> roles_;
   Pointer<Availability> availability_;
+  Pointer<Leases> leases_;
+  Pointer<GuardedOrders> orders_;
 };
 
 }  // namespace guccho::cluster

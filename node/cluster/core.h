@@ -12,10 +12,12 @@
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/incarnations/incarnations.h"
+#include "node/cluster/leases/leases.h"
 #include "node/cluster/leftovers/leftovers.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/moves/slot_moves.h"
+#include "node/cluster/orders/guarded_orders.h"
 #include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/reelection/reelection.h"
@@ -51,6 +53,8 @@ struct Core {
   Recovery recovery{*this};
   Roles roles{*this};
   Availability availability{*this};
+  Leases leases{*this};
+  GuardedOrders orders{*this};
   Dispatcher dispatcher{*this};
 };
 

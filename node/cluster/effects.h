@@ -74,6 +74,10 @@ struct ResumeWrites {};
 struct PresenceConfirmed {
   uint64_t number = 0;
 };
+// The end of this primary's lease. From then on, clients get no answers until the next such effect.
+struct ServeUntil {
+  Instant until;  // Instant::max(): no lease is needed
+};
 // A pub/sub message from the bus.
 struct DeliverPublish {
   bool sharded = false;
@@ -98,7 +102,7 @@ struct Count {
 
 using Effect = std::variant<SendMessage, OpenLink, CloseLink, Reply, PublishView, SetReplicaOf, PromoteSelf, FlushData,
                             DropKeysInSlots, PauseWrites, ResumeWrites, PresenceConfirmed, DeliverPublish,
-                            UseLightFrames, LogLine, Count>;
+                            UseLightFrames, LogLine, Count, ServeUntil>;
 
 // A whole file to replace atomically and durably.
 struct PersistFile {

@@ -109,7 +109,7 @@ struct Detach {};  // REPLICATE NO ONE: a replica becomes an empty primary, and 
 struct Failover {
   enum class Mode { kDefault, kForce, kTakeover };
   Mode mode = Mode::kDefault;
-  bool accepts_loss = false;  // without it, `acknowledge replica` refuses the two forced modes
+  bool accepts_loss = false;  // without it, only an in-sync replica takes over
 };
 struct Reset {
   bool hard = false;
@@ -176,7 +176,7 @@ struct HandOver {
   bus::Claim claim;
 };
 
-// The switch without a confirmation, for clusters with older members (moves/unconfirmed.cc).
+// The switch without a confirmation, for clusters with members of other servers (moves/unconfirmed.cc).
 // At the new owner: copies of the keys are taken (RESTORE-ASKING). Without slots: no more.
 struct ReceiveSlots {
   SlotSet slots;
@@ -245,6 +245,11 @@ struct DatasetLoaded {
 
 // The node takes writes that its files will not have, though these may call themselves complete.
 struct FilesEnded {};
+
+// The sync order of a view is done: the whole log is on disk, and replies wait for the disk.
+struct LogSynced {
+  uint64_t order = 0;
+};
 
 // Sent with each change.
 struct Fitness {
@@ -347,6 +352,6 @@ struct LightMessages {
 using Event = std::variant<Tick, LinkEstablished, LinkFailed, LinkLost, LinkAccepted, MessageReceived, ClientRequest,
                            ConfigChanged, DatasetLoaded, FilesEnded, DatasetStatus, ReplicationStatus, SyncedFrom,
                            WasAbsent, PublishToCluster, LightMessages, DiskStatus, PrimaryOrder, DataDropped, Fitness,
-                           FilesFound, PortFailed>;
+                           FilesFound, PortFailed, LogSynced>;
 
 }  // namespace guccho::cluster

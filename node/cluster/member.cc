@@ -39,7 +39,9 @@ Context::Context(Core& core)
       copy_(&core.copy),
       recovery_(&core.recovery),
       roles_(&core.roles),
-      availability_(&core.availability) {}
+      availability_(&core.availability),
+      leases_(&core.leases),
+      orders_(&core.orders) {}
 
 PersistedState PersistedState::fresh(const NodeId& self) {
   PersistedData data{.fresh = true};
@@ -53,7 +55,7 @@ Result<PersistedState> PersistedState::parse(std::string_view nodes_conf_text, s
   auto own = parse_own_file(own_text);
   if (!own) return fail(own.error().text);
   // Each start writes both files: it was lost, or redis-server wrote nodes.conf.
-  if (own_text.empty()) own->forgot = own->electorate.unsure = true;
+  if (own_text.empty()) own->forgot = own->lost_sets = own->electorate.unsure = true;
   return PersistedState(
       std::make_shared<const PersistedData>(PersistedData{.conf = std::move(*conf), .own = std::move(*own)}));
 }
@@ -95,6 +97,14 @@ void Member::audit() const {
 bool Member::knows(const NodeId& id) const {
   const Node* node = core_->nodes.find(id);
   return node != nullptr && node->is_peer();
+}
+
+bool Member::has_peers() const {
+  return core_->nodes.has_peers();
+}
+
+bool Member::owns_slots() const {
+  return core_->nodes.self().owns_slots();
 }
 
 bool Member::leads_into_shard(LinkId link) const {

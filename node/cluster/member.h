@@ -65,6 +65,8 @@ class Member {
 
   // For light frames, which do not pass through step(). The view may be too old for these answers.
   bool knows(const NodeId& id) const;
+  bool has_peers() const;
+  bool owns_slots() const;
   // Whether the outbound link is that of another node of this node's shard.
   bool leads_into_shard(LinkId link) const;
   // The node that the outbound link was opened to, or a null ID for any other link.

@@ -3,12 +3,13 @@
 //   generation <generation> <base> <loss accepted: 0 or 1>
 //   held <source id or -> <generation>
 //   shard <id>
-//   voters <version> <founder id> <list|primaries> <id,id,...>       (absent: no list)
+//   voters <version> <founder id> <mode> <id,id,...>                 (absent: no list)
 //   promised <round> <node id or ->
-//   accepted <round> <node id> <version> <founder id> <list|primaries> <id,...>   (absent: nothing accepted)
+//   accepted <round> <node id> <version> <founder id> <mode> <id,...>   (absent: nothing accepted)
 //   forgot <still unsure: 0 or 1>                                    (absent: nothing was forgotten)
+//   optional-lost-sets 1                                             (absent: it knows the in-sync sets)
 //   optional-chosen <voters: 0 or 1> <accepted: 0 or 1>              (absent: neither list is chosen)
-//   optional-joint-<one of the five lines above>                     (while either list has the mode "joint")
+//   optional-joint-<one of the five lines above>                     (only read: see parse_line())
 //   optional-loss <kind> <Unix milliseconds> <missed bytes>          (absent: no loss)
 //   optional-shard-member <id>                                       (one line for each)
 //   optional-shard-of <node id> <shard id>                           (one line for each)
@@ -23,6 +24,7 @@
 //   optional-leftovers <slots>
 //   optional-outdated <config epoch>
 //   optional-<name> <values>                                         (for later versions; skipped when not known)
+// The mode of a list is "list", "primaries" or "joint".
 #include <fmt/core.h>
 
 #include <charconv>
@@ -49,19 +51,17 @@ std::string print_list(const bus::VoterList& list) {
   return fmt::format("{} {} {} {}", list.version, list.founder.view(), mode, ids);
 }
 
-// An older release cannot obey a joint list. It skips these lines, reads that it has forgotten its votes, and abstains
-// until its peers have shown it a list that it knows.
 std::string print_electorate(const OwnState& own) {
   const ElectorateState& e = own.electorate;
-  const bool is_joint = e.list.joint || e.accepted.joint;
-  std::string out = is_joint ? "forgot 1\n" : "";
-  const auto add = [&](const std::string& line) { out += fmt::format("{}{}\n", is_joint ? kJoint : "", line); };
+  std::string out;
+  const auto add = [&](const std::string& line) { out += line + "\n"; };
   if (e.list.version != 0) add("voters " + print_list(e.list));
   if (e.promised_round != 0) add(fmt::format("promised {} {}", e.promised_round, id_or_dash(e.promised_node)));
   if (e.accepted.version != 0) {
     add(fmt::format("accepted {} {} {}", e.accepted_round, id_or_dash(e.accepted_node), print_list(e.accepted)));
   }
   if (own.forgot) add(fmt::format("forgot {:d}", e.unsure));
+  if (own.lost_sets) add("optional-lost-sets 1");
   if (e.list.chosen || e.accepted.chosen)
     add(fmt::format("optional-chosen {:d} {:d}", e.list.chosen, e.accepted.chosen));
   return out;
@@ -138,9 +138,10 @@ class Values {
 // Whether the name is known; its values go into `own`.
 bool parse_line(std::string_view name, Values& v, OwnState& own) {
   ElectorateState& e = own.electorate;
+  // Releases up to 0.5.0 wrote a joint list with this prefix, after a line "forgot 1" that does not count.
   if (name.starts_with(kJoint)) {
     name.remove_prefix(kJoint.size());
-    if (name == "voters") own.forgot = e.unsure = false;  // the line before it was for older releases
+    if (name == "voters") own.forgot = e.unsure = false;
   }
   if (name == "generation") {
     own.generation = DataGeneration(v.number());
@@ -163,6 +164,8 @@ bool parse_line(std::string_view name, Values& v, OwnState& own) {
   } else if (name == "forgot") {
     own.forgot = true;
     e.unsure = v.number() != 0;
+  } else if (name == "optional-lost-sets") {
+    own.lost_sets = v.number() != 0;
   } else if (name == "optional-chosen") {
     e.list.chosen = v.number() != 0;
     e.accepted.chosen = v.number() != 0;

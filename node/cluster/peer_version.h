@@ -17,35 +17,28 @@ struct PeerVersion {
   };
 
   Server server = Server::kUnknown;
-  // These two are set only for Guccho. The dialect says which messages and commands the member knows. The release is
-  // shown to administrators.
-  uint8_t dialect = 0;
-  bus::Release release = {};
+  bus::Release release = {};  // set only for Guccho
 
-  bool is_known() const { return server != Server::kUnknown; }
+  // A member that has sent nothing is neither of these two. So a member that is merely down gets no message that only
+  // Guccho knows, and does not make the cluster fall back to the weaker protocols of Redis.
   bool is_guccho() const { return server == Server::kGuccho; }
-  bool is_valkey() const { return server == Server::kValkey; }
-  // True if the member is known to run Redis, Valkey, or a Guccho dialect before bus::OwnHeader::kOneServerVersion.
-  bool is_older() const { return is_known() && dialect < bus::OwnHeader::kOneServerVersion; }
-  bool knows_claims() const { return dialect >= bus::OwnHeader::kClaimVersion; }
-  bool knows_healing() const { return dialect >= bus::OwnHeader::kHealingVersion; }
-  bool knows_histories() const { return dialect >= bus::OwnHeader::kHistoryVersion; }
-  bool knows_health_notes() const { return knows_histories(); }
-  bool lacks_hybrid_search() const { return is_known() && release.major == 0 && release.minor < 5; }
-  bool lacks_bloom_filters() const { return lacks_hybrid_search(); }
-  bool lacks_healing() const { return is_known() && !knows_healing(); }
-  // True if the member is known to be too old for slot claims, with which the voters confirm a move of slots. Such a
-  // member can force a move to run without that confirmation. So this is false for a member that has sent nothing yet:
-  // a member that is merely down must not make moves less safe.
-  bool lacks_claims() const { return is_known() && !knows_claims(); }
+  bool is_other_server() const { return server == Server::kRedis || server == Server::kValkey; }
+  // It saves the settings that clients make through a router port, and gets those that it has missed.
+  bool shares_settings() const { return is_guccho() && release >= bus::Release{.major = 0, .minor = 6}; }
+  // It knows `acknowledge auto`, and grants leases.
+  bool is_safe_by_default() const { return is_guccho() && release >= bus::Release{.major = 0, .minor = 6}; }
 
   friend bool operator==(const PeerVersion&, const PeerVersion&) = default;
 };
 
+// A node refuses each peer of an earlier release.
+inline constexpr bus::Release kOldestPeerRelease{.major = 0, .minor = 5, .patch = 0};
+
 PeerVersion own_version();
 PeerVersion sender_version(const bus::Header& header);
 
-// Returns a text like "guccho-0.2.0", or "guccho" if the release is unknown, or "redis", "valkey" or "unknown".
+std::string print_release(const bus::Release& release);
+// Returns a text like "guccho-1.2.3", or "redis", "valkey" or "unknown".
 std::string print_version(const PeerVersion& version);
 
 }  // namespace guccho::cluster

@@ -96,6 +96,7 @@ struct OwnState {
   // primary was replaced.
   std::vector<std::pair<NodeId, NodeId>> shards;
   bool forgot = false;  // we may have been a voter under this name, and what we did as one is not known any more
+  bool lost_sets = false;  // and it has not learnt the in-sync sets again (in_sync/lost_sets.cc)
   Arrival arrival;
   std::vector<std::pair<NodeId, bus::ShardRoot>> roots;  // by primary (roots.cc)
   TimelineName released_root;  // a full sync may replace the copy with this root without setting it aside

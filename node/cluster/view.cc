@@ -53,7 +53,7 @@ std::string print_line(const View& view, NodeIndex index, bool tls, const std::v
   return out;
 }
 
-// "guccho-0.2.0=5,redis=1"
+// "guccho-1.2.3=5,redis=1"
 std::string count_versions(const View& view) {
   std::map<std::string, size_t> counts;
   for (const NodeView& n : view.nodes) ++counts[print_version(n.version)];
@@ -165,22 +165,20 @@ bool View::is_non_member() const {
 
 Status check_in_sync_sets(const View& view) {
   for (const NodeView& n : view.nodes) {
-    if (!n.version.lacks_claims()) continue;
+    if (!n.is_other_server()) continue;
     return fail(
-        fmt::format("node {} ({}) does not know 'acknowledge replica'. Upgrade it, or remove it from the cluster",
+        fmt::format("node {} ({}) does not know 'acknowledge replica'. Remove it, or use 'acknowledge auto'",
                     n.id.view(), print_version(n.version)));
   }
-  if (!view.electorate.no_automatic_failover || view.size == 0) return {};
-  return fail("the cluster has fewer than three voters, so no majority could drop a dead replica. Add a node");
+  return {};
 }
 
 Status check_databases(const View& view) {
-  const auto older = std::ranges::find_if(view.nodes, &NodeView::is_older);
-  if (older == view.nodes.end()) return {};
-  return fail(
-      fmt::format("ERR DatabasesUnknown: only database 0 can be used while node {} ({}:{}), which is {}, is a member",
-                  older->id.view(), older->ip, older->tcp_port != 0 ? older->tcp_port : older->tls_port,
-                  older->is_guccho() ? "an earlier version" : "not Guccho"));
+  const auto other = std::ranges::find_if(view.nodes, &NodeView::is_other_server);
+  if (other == view.nodes.end()) return {};
+  return fail(fmt::format(
+      "ERR DatabasesUnknown: only database 0 can be used while node {} ({}:{}), which is not Guccho, is a member",
+      other->id.view(), other->ip, other->tcp_port != 0 ? other->tcp_port : other->tls_port));
 }
 
 std::string print_nodes(const View& view, bool tls) {

@@ -55,7 +55,7 @@ struct NodeView {
   bool is_primary() const { return has(bus::kFlagPrimary); }
   bool is_replica() const { return has(bus::kFlagReplica); }
   bool is_guccho() const { return version.is_guccho(); }
-  bool is_older() const { return version.is_older(); }
+  bool is_other_server() const { return version.is_other_server(); }
 };
 
 // Slot ownership, shared between views while it does not change.
@@ -129,7 +129,11 @@ struct View {
   SlotSet leftovers = {};                 // see proof_for()
   DataLoss loss;
   std::vector<NodeId> shard_peers;  // while slots arrive: the other nodes that must have their keys
+  bool acknowledges_replica = false;      // the mode in force
+  std::string_view acknowledge_fallback;  // static text: why `acknowledge auto` means `primary`
   MemberRule member_rule;
+  // Not 0: with `appendfsync auto`, replies must wait for the disk. LogSynced answers each new number.
+  uint64_t sync_order = 0;
   // Of this node's shard, as far as it is known here; nothing: no roster binds. A primary shows its confirmed roster.
   std::optional<std::vector<NodeId>> members;
   bool writes_paused = false;  // by a manual failover

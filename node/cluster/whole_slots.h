@@ -9,7 +9,7 @@ namespace guccho::cluster {
 // then be on the target. The error begins with this prefix and the slot's number.
 inline constexpr std::string_view kOpenSlot = "OPENSLOT ";
 // The request LeaveSlots begins a slot move. It returns this text if the voters must confirm the new owner. It returns
-// "OK" if an older release is involved: the slots then change owner without a vote.
+// "OK" if another server is involved: the slots then change owner without a vote.
 inline constexpr std::string_view kConfirmedSwitch = "CONFIRMED";
 
 }  // namespace guccho::cluster

@@ -182,6 +182,8 @@ struct CommandSpec {
 
   constexpr bool has(CommandFlag f) const { return (flags & f) != 0; }
   constexpr bool has(Trait t) const { return (traits & t) != 0; }
+  // It takes little time, never waits, and stays within its slot.
+  constexpr bool is_short() const { return plain && (has(kFast) || has(kShort)); }
   // MULTI, EXEC, DISCARD, WATCH or UNWATCH.
   constexpr bool is_about_transaction() const { return (categories & kCatTransaction) != 0; }
   constexpr bool waits_for_copies() const {

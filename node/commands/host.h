@@ -101,7 +101,7 @@ struct SlotImport {
     // From the target to a replica: `token` is the replication ID, and `number` an offset.
     kHave,  // the data and the AOF reach that far
     kKeep,  // so does the snapshot file
-    // The switch without a confirmation, for clusters with older members.
+    // The switch without a confirmation, for clusters with members of other servers.
     kBegin,  // take copies of their keys
     kClaim,  // all are here: own the slots
     kEnd     // no more; says whether they were claimed
@@ -219,6 +219,12 @@ class ConfigHost {
   // Writes the configuration file; error text complete.
   virtual Status config_rewrite() = 0;
   virtual std::vector<std::pair<std::string, std::string>> config_get(std::span<const std::string_view> patterns) = 0;
+  // Before a CONFIG SET, ACL SETUSER or ACL DELUSER. Fails with a whole reply if the operator manages the setting.
+  virtual Status check_setting(const Context& context) = 0;
+  // After such a command of a router port's client: the change is for all nodes, and lasts.
+  virtual void share_setting(const Context& context) = 0;
+  // CLUSTER RENEWSECRET. The error is a whole reply.
+  virtual Status renew_bus_secret() = 0;
 };
 
 // INFO, LATENCY, MEMORY and the statistics.
@@ -339,7 +345,7 @@ class ReplicationHost {
   virtual void reopen_slot(uint64_t client, Slot slot) = 0;
   virtual bool uses_lock(uint64_t lock) = 0;
   virtual std::vector<uint64_t> used_locks() = 0;
-  // The words of runtime/state/shared_settings.h.
+  // For members of 0.5.0, in the words of runtime/state/setting_rules.h.
   virtual std::vector<std::string> shared_settings() = 0;
   virtual void note_shared_settings(std::span<const std::string_view> words) = 0;
   // CLUSTER TRANSACTIONS. False: no such transaction has been in doubt for long.

@@ -12,8 +12,6 @@ namespace guccho::commands {
 // The index definitions (search::Catalog) are a field of RDB, and a PING in the log. Other servers skip both.
 inline constexpr std::string_view kCatalogField = "guccho-indexes";
 inline constexpr std::string_view kCatalogPing = "indexes ";
-// This field (search::IndexSizes) follows the definitions.
-inline constexpr std::string_view kIndexSizesField = "guccho-index-sizes";
 // The memory of an index depends on the number of the node's workers.
 inline constexpr std::string_view kWorkersField = "guccho-workers";
 

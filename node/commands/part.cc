@@ -13,9 +13,9 @@ namespace {
 
 constexpr size_t kShortWords = 7;
 constexpr size_t kLongWords = 10;
-constexpr std::array<std::string_view, 15> kStepWords = {"",          "",       "CHECK",  "TRYLOCK", "LOCK",
-                                                         "FIRSTLOCK", "PART",   "UNLOCK", "CONFIRM", "PREPARE",
-                                                         "DECIDE",    "FINISH", "GIVEUP", "ASK",     "LISTPREPARED"};
+constexpr std::array<std::string_view, 14> kStepWords = {"",       "CHECK",  "TRYLOCK", "LOCK",        "FIRSTLOCK",
+                                                         "PART",   "UNLOCK", "CONFIRM", "PREPARE",     "DECIDE",
+                                                         "FINISH", "GIVEUP", "ASK",     "LISTPREPARED"};
 constexpr std::array<std::string_view, 4> kNeedWords = {"READ", "KEEP", "WRITE", "STORE"};
 constexpr std::array<uint32_t, 4> kNeedFlags = {0, kMayReplicate, kWrite, kWrite | kDenyOom};
 
@@ -48,7 +48,6 @@ std::vector<std::string> words_of(const Part& part) {
 std::optional<Part> parse_part(std::span<const std::string_view> words) {
   const bool is_long = words.size() == kLongWords;
   if ((words.size() != kShortWords && !is_long) || words[1].empty()) return std::nullopt;
-  if (!is_long && words[1] != "CHECK") return Part{.step = Part::Step::kRetired};
   const auto* const step = std::ranges::find(kStepWords, words[1]);
   const int64_t lock = parse_integer(words[2]).value_or(0);
   const int64_t number = parse_integer(words[3]).value_or(-1);
@@ -64,7 +63,7 @@ std::optional<Part> parse_part(std::span<const std::string_view> words) {
             .number = static_cast<uint64_t>(number),
             .coordinator = *coordinator,
             .bytes = static_cast<uint64_t>(bytes)};
-  if (!is_long) return part;
+  if (!is_long) return part.is_about_lock() ? std::nullopt : std::optional(part);
   const int64_t clock = parse_integer(words[7]).value_or(-1);
   if (clock < 0 || !part.is_about_lock()) return std::nullopt;
   part.clock = UnixMillis(Millis(clock));

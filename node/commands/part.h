@@ -23,8 +23,7 @@ namespace guccho::commands {
 struct Part {
   enum class Step : uint8_t {
     kNone,
-    kRetired,  // any step of release 0.2.0's protocol, which is refused
-    kCheck,    // the connection's watch
+    kCheck,  // the connection's watch
     kTryLock,
     kLock,       // waits for its turn
     kFirstLock,  // waits ahead of all others, since its transaction is running
@@ -46,7 +45,7 @@ struct Part {
     kStore,  // writes that need memory
   };
 
-  // The details of other steps, which need RouteTable::isolates.
+  // The details of other steps.
   static constexpr std::string_view kWholePrimary = "all";  // of a lock: see locks/lock_table.h
   // Of kPart: its changes are announced as the event whose class and name follow. Class 0 announces nothing.
   static constexpr std::string_view kAsEvent = "event ";
@@ -83,9 +82,8 @@ std::optional<Part> parse_part(std::span<const std::string_view> words);
 inline constexpr std::string_view kLockBusy = "TRYAGAIN Another transaction over several primaries has the slots";
 inline constexpr std::string_view kLockPaused = "TRYAGAIN Clients are paused";
 inline constexpr std::string_view kSlotMoving = "TRYAGAIN A slot of the transaction is moving";
-inline constexpr std::string_view kOlderMember =
-    "CROSSSLOT A member runs Redis, Valkey or a release before 0.3.0, so a command cannot use keys of several "
-    "primaries";
+inline constexpr std::string_view kOtherServer =
+    "CROSSSLOT A member runs Redis or Valkey, so a command cannot use keys of several primaries";
 inline constexpr std::string_view kLockEnded = "LOCKENDED The lock has ended without its coordinator";
 // The refusal of a command on a router's shared link begins so. The slot follows.
 inline constexpr std::string_view kSlotLocked = "TRYAGAIN A transaction over several primaries holds slot ";

@@ -42,7 +42,7 @@ enum class EndpointType : uint8_t { kIp, kHostname, kUnknown };
 enum class PipelineOrder : uint8_t { kSlot, kWakeups, kStrict };
 enum class RouterUncertain : uint8_t { kReply, kClose };
 enum class Voters : uint8_t { kAuto, kClassic };
-enum class Acknowledge : uint8_t { kPrimary, kReplica };
+enum class Acknowledge : uint8_t { kPrimary, kReplica, kAuto };
 enum class ReadFrom : uint8_t { kPrimary, kReplica, kNearest };
 
 inline constexpr uint32_t kMaxDatabases = 4096;
@@ -52,7 +52,7 @@ enum class AclPubsubDefault : uint8_t { kAllChannels, kResetChannels };
 enum class Guard : uint8_t { kNo, kYes, kLocal };
 enum class Supervised : uint8_t { kNo, kAuto, kSystemd, kUpstart };
 
-enum class Fsync : uint8_t { kEverysec, kAlways, kNo };
+enum class Fsync : uint8_t { kEverysec, kAlways, kNo, kAuto };
 
 // A snapshot is due when the last one is so old and so many writes came since.
 struct SavePoint {
@@ -140,7 +140,7 @@ struct Config {
   std::string sentinel_host;
   uint16_t sentinel_port = 0;
   std::string sentinel_password;
-  Acknowledge acknowledge = Acknowledge::kPrimary;
+  Acknowledge acknowledge = Acknowledge::kAuto;
   bool linearizable_reads = false;
   ReadFrom router_read_from = ReadFrom::kPrimary;
   PipelineOrder pipeline_order = PipelineOrder::kWakeups;
@@ -206,10 +206,12 @@ struct Config {
   bool stop_writes_on_bgsave_error = true;
   bool rdbcompression = true;
   bool rdbchecksum = true;
-  bool appendonly = false;
+  bool appendonly = false;  // load() switches it on if the configuration asks for no data files
   std::string appendfilename = "appendonly.aof";
   std::string appenddirname = "appendonlydir";
-  Fsync appendfsync = Fsync::kEverysec;
+  Fsync appendfsync = Fsync::kAuto;  // load() makes it everysec if the configuration names appendonly
+  bool assume_separate_machines = false;
+  uint64_t kernel = 0;  // no directive: a digest of the kernel's boot ID; 0: unknown
   uint32_t auto_aof_rewrite_percentage = 100;
   uint64_t auto_aof_rewrite_min_size = uint64_t{64} << 20;
   bool aof_load_wrong_checksum = false;
@@ -346,6 +348,8 @@ struct Config {
   std::map<std::string, std::string, std::less<>> ineffective;
 
   uint32_t database_count() const { return std::min(databases, kMaxDatabases); }
+  // For how long a reply waits for in-sync replicas.
+  Millis longest_reply_wait() const { return std::max(router_max_wait, Millis(1000)); }
   // Whether writes depend on how many good replicas there are; without a greatest lag every one is good enough.
   bool counts_good_replicas() const { return min_replicas_to_write != 0 && min_replicas_max_lag != Seconds(0); }
 

@@ -262,8 +262,9 @@ constexpr Directive kDirectives[] = {
     unused("locale-collate", Kind::kString, "", "SORT compares by LC_COLLATE of the environment"),
 
     // Cluster.
-    yes_no<&Config::cluster_enabled>("cluster-enabled", kImmutable,
-                                     "yes: wait for slots; no: serve all keys alone until a cluster is joined"),
+    yes_no<&Config::cluster_enabled>("cluster-enabled", kPlain,
+                                     "yes: wait for slots; no: be a plain server. CONFIG SET changes it only at a "
+                                     "node alone, which keeps serving"),
     text<&Config::cluster_config_file>("cluster-config-file", kImmutable,
                                        "what the node knows of the cluster; written by the node"),
     number<&Config::cluster_node_timeout>("cluster-node-timeout", kPlain, 100, kDayMillis,
@@ -360,8 +361,9 @@ constexpr Directive kDirectives[] = {
                                                      "a full sync starts at once"),
     yes_no<&Config::repl_disable_tcp_nodelay>("repl-disable-tcp-nodelay", kIneffective,
                                               "replication links send without delay"),
-    one_of<&Config::acknowledge>("acknowledge", kPlain, "primary, replica",
-                                 "replica: a reply waits until each replica that can be elected has the write"),
+    one_of<&Config::acknowledge>("acknowledge", kPlain, "primary, replica, auto",
+                                 "replica: a reply waits until each replica that can be elected has the write. auto: "
+                                 "replica, unless a member runs another server or an older release"),
     yes_no<&Config::linearizable_reads>("linearizable-reads", kPlain,
                                         "a read waits until the in-sync replicas confirm their primary"),
     number<&Config::min_replicas_to_write>("min-replicas-to-write", kPlain, 0, kInt,
@@ -487,7 +489,8 @@ constexpr Directive kDirectives[] = {
     // Data files.
     special("save", Kind::kList, kManyArguments | kRepeatable | kReplaceable, fields::read_save, fields::print_save,
             "pairs of seconds and writes after which the snapshot file is saved; \"\": never"),
-    yes_no<&Config::appendonly>("appendonly", kReplaceable, "write every change to the append-only file (AOF)"),
+    yes_no<&Config::appendonly>("appendonly", kReplaceable,
+                                "write every change to the append-only file (AOF); without this line, yes unless save is set"),
     file_name<&Config::dbfilename>("dbfilename", kProtected, "name of the snapshot file in dir"),
     yes_no<&Config::stop_writes_on_bgsave_error>("stop-writes-on-bgsave-error", kPlain,
                                                  "with save points, refuse writes while saving fails"),
@@ -497,7 +500,11 @@ constexpr Directive kDirectives[] = {
     unused("rdb-save-incremental-fsync", Kind::kBool, "yes", kAlwaysInSteps),
     file_name<&Config::appendfilename>("appendfilename", kImmutable, "how the names of the AOF's files begin"),
     file_name<&Config::appenddirname>("appenddirname", kImmutable, "name of the AOF's directory in dir"),
-    one_of<&Config::appendfsync>("appendfsync", kPlain, "everysec, always, no", "when the AOF is synced"),
+    one_of<&Config::appendfsync>("appendfsync", kPlain, "everysec, always, no, auto",
+                                 "when the AOF is synced. auto: before each reply, unless an in-sync replica runs on "
+                                 "another machine. With a line for appendonly, the default is everysec"),
+    yes_no<&Config::assume_separate_machines>("assume-separate-machines", kPlain,
+                                              "for tests: appendfsync auto ignores that nodes share a kernel"),
     unused("no-appendfsync-on-rewrite", Kind::kBool, "no", "appendfsync also holds during a rewrite"),
     number<&Config::auto_aof_rewrite_percentage>("auto-aof-rewrite-percentage", kPlain, 0, kInt,
                                                  "rewrite the AOF when it has outgrown its base by so much; 0: never"),

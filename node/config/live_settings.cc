@@ -179,7 +179,9 @@ const LiveSettings& live_of(const Config& config) {
 
 bool is_live_directive(std::string_view name) {
   const Directive* directive = find_directive(name);
-  return directive != nullptr && !directive->has(kImmutable) && !directive->has(kProtected);
+  // Only a node alone can change cluster-enabled, and an operator runs no such node.
+  return directive != nullptr && !directive->has(kImmutable) && !directive->has(kProtected) &&
+         directive->name != "cluster-enabled";
 }
 
 Result<Config> with_live_settings(const Config& base, const LiveSettings& settings) {

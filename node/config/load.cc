@@ -90,6 +90,7 @@ class Loader {
         !given_.contains(find_directive("save"))) {
       loaded_.config.save = {{Seconds(3600), 1}, {Seconds(300), 100}, {Seconds(60), 10000}};
     }
+    choose_data_files();
     if (Status s = check_consistency(loaded_.config); !s) return fail(s.error().text);
     // Earlier releases took any text here, and their files must still start a node.
     for (const Directive* d : given_) {
@@ -101,6 +102,26 @@ class Loader {
   }
 
  private:
+  bool is_given(std::string_view name) const { return given_.contains(find_directive(name)); }
+  bool exists(const std::string& name) const {
+    return files_.exists && files_.exists(path_in(loaded_.config.dir, name));
+  }
+
+  // A configuration that asks for its files, as those of Redis do, keeps the meaning that it has there.
+  void choose_data_files() {
+    Config& c = loaded_.config;
+    const bool is_default_aof = !is_given("appendonly") && !is_given("save") && c.save.empty();
+    if (is_default_aof) c.appendonly = true;
+    if (is_given("appendonly") && !is_given("appendfsync")) c.appendfsync = Fsync::kEverysec;
+    // Nodes may share a directory if their cluster-config-file differs. Each of them then needs an AOF of its own.
+    const std::string& usual_name = loaded_.defaults.cluster_config_file;
+    const std::string name = c.cluster_config_file.substr(c.cluster_config_file.rfind('/') + 1);
+    if (name == usual_name || is_given("appenddirname") || is_given("appendfilename")) return;
+    const std::string own = c.appenddirname + "-" + name;
+    const bool has_usual_aof = exists(c.appenddirname + "/" + c.appendfilename + ".manifest") && !exists(usual_name);
+    if (exists(own) || (is_default_aof && !has_usual_aof)) c.appenddirname = own;
+  }
+
   // user NAME RULE ...: at most once a name.
   Status user(const std::string& where, Arguments args) {
     if (args.empty()) return fail(where + ": user: wrong number of arguments");
@@ -232,7 +253,7 @@ Status check_users(const Config& c) {
 
 Status check_reads(const Config& c) {
   if (!c.linearizable_reads) return {};
-  if (c.acknowledge != Acknowledge::kReplica) return fail("linearizable-reads needs 'acknowledge replica'");
+  if (c.acknowledge == Acknowledge::kPrimary) return fail("linearizable-reads needs 'acknowledge replica' or 'auto'");
   if (c.router_read_from != ReadFrom::kPrimary) return fail("linearizable-reads needs 'router-read-from primary'");
   return {};
 }

@@ -38,6 +38,7 @@ struct Files {
   std::function<Result<std::string>(const std::string& path)> read;
   // The paths that match a pattern with '*', '?' or '[', in the order in which they are to be read; none if none does.
   std::function<std::vector<std::string>(const std::string& pattern)> matching;
+  std::function<bool(const std::string& path)> exists = {};  // empty: nothing exists
 };
 
 struct Loaded {

@@ -101,8 +101,15 @@ std::string rewrite(std::string_view old_text, const Config& config, const Confi
   // Without a line for it, such a file would be loaded with redis-server's save points.
   const bool needs_save = !config.cluster_enabled &&
                           (written.contains(find_directive("dbfilename")) || config.dbfilename != defaults.dbfilename);
+  // The defaults of appendonly and appendfsync depend on other lines. See choose_data_files() in load.cc.
+  const bool names_files = needs_save || !config.save.empty() || written.contains(find_directive("save")) ||
+                           written.contains(find_directive("appendonly"));
+  const bool needs_appendonly = config.appendonly == names_files;
+  const bool has_appendonly = needs_appendonly || written.contains(find_directive("appendonly"));
   for (const Directive& d : directives()) {
-    const bool needed = d.print(d, config) != d.print(d, defaults) || (needs_save && d.name == "save");
+    bool needed = d.print(d, config) != d.print(d, defaults) || (needs_save && d.name == "save");
+    if (d.name == "appendonly") needed = needs_appendonly;
+    if (d.name == "appendfsync") needed = config.appendfsync != (has_appendonly ? Fsync::kEverysec : Fsync::kAuto);
     if (written.contains(&d) || !needed) continue;
     if (!marked) out.append(kMarker).append("\n");
     marked = true;

@@ -28,6 +28,7 @@ Status load_new_key(store::Keyspace& keyspace, rdb::Record&& record) {
 
 void Batch::add(Item item, std::span<const std::string_view> strings) {
   item.strings = static_cast<uint32_t>(strings.size());
+  has_only_short_commands_ = has_only_short_commands_ && item.spec != nullptr && item.spec->is_short();
   items_.push_back(item);
   for (const std::string_view string : strings) {
     const auto length = static_cast<uint32_t>(string.size());

@@ -39,6 +39,7 @@ class Batch {
   void add_record(uint64_t position, Place place, rdb::Record&& record, size_t size);
 
   size_t size() const { return items_.size(); }
+  bool has_only_short_commands() const { return has_only_short_commands_; }
   // Its memory. A batch of one short command takes about 2 kB.
   size_t bytes() const { return kEmptyBytes + items_.capacity() * sizeof(Item) + strings_.capacity() + record_bytes_; }
   // It is full: its bytes stand in the memory account until it ends.
@@ -74,6 +75,7 @@ class Batch {
   resp::Buffer strings_;             // each as a length of 32 bits and its bytes
   std::deque<rdb::Record> records_;  // of the items of kind kRecord
   size_t record_bytes_ = 0;
+  bool has_only_short_commands_ = true;
   MemoryReservation memory_{MemoryUse::kLoads};
 };
 

@@ -39,7 +39,7 @@ class Worker {
 
   // ---- one dealing thread at a time ----
 
-  // False: the queue is full, and the batch stays with the caller.
+  // False: the queue is full, and the batch stays with the caller. The caller's thread may apply a small batch at once.
   virtual bool push_batch(std::unique_ptr<Batch>& batch) = 0;
   // How many batches the worker has applied since it began.
   virtual uint64_t applied_batches() const = 0;
@@ -76,8 +76,6 @@ class Host {
   virtual std::string checkpoints() const = 0;
   // The index definitions, encoded. Empty: the cluster never had any.
   virtual std::string index_catalog() const = 0;
-  // The memory of each index, encoded. Only inside the exclusive section.
-  virtual std::string index_sizes() const = 0;
   // Of the data up to the head of the replication log.
   virtual timelines::TimelineHistory timeline_history() const = 0;
   // The function libraries as RDB records.

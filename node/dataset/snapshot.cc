@@ -30,7 +30,6 @@ Summary Summary::of(Host& node) {
                   .intake = node.intake_mark(),
                   .checkpoints = node.checkpoints(),
                   .index_catalog = node.index_catalog(),
-                  .index_sizes = node.index_sizes(),
                   .workers = node.worker_count(),
                   .history = node.timeline_history()};
   for (const store::Keyspace* keyspace : node.keyspaces()) {
@@ -61,7 +60,6 @@ void Summary::write(rdb::StreamWriter& writer, const rdb::AuxFields& more) const
   // These may be long, and read_aux_fields() reads only the head of a file.
   for (const std::string& record : transactions) fields.emplace_back(locks::kCommitField, record);
   if (!index_catalog.empty()) fields.emplace_back(commands::kCatalogField, index_catalog);
-  if (!index_sizes.empty()) fields.emplace_back(commands::kIndexSizesField, index_sizes);
   writer.begin(fields, functions, keys, expiring_keys, uses(commands::Feature::kFieldExpiry));
 }
 

@@ -35,7 +35,6 @@ struct Summary {
   IntakeMark intake = {};
   std::string checkpoints = {};
   std::string index_catalog = {};
-  std::string index_sizes = {};
   uint16_t workers = 0;
   std::vector<std::string> transactions = {};
   timelines::TimelineHistory history = {};

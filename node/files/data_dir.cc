@@ -14,6 +14,7 @@
 #include "node/base/descriptor.h"
 #include "node/base/directory_sync.h"
 #include "node/files/disk.h"
+#include "node/files/file_access.h"
 #include "node/files/text_file.h"
 
 namespace guccho::files {
@@ -99,7 +100,7 @@ Status replace_file(const std::string& path, std::string_view text) {
   struct stat old {};
   const bool existed = stat(target.c_str(), &old) == 0;
   const std::string temporary = target + ".tmp-" + std::to_string(getpid());
-  const int fd = ::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, existed ? 0600 : 0664);
+  const int fd = ::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, existed ? 0600 : new_file_mode());
   if (fd < 0) return fail("cannot write '" + temporary + "': " + reason());
   if (existed) {
     (void)!fchown(fd, old.st_uid, old.st_gid);

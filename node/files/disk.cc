@@ -14,6 +14,7 @@
 
 #include "node/base/directory_sync.h"
 #include "node/base/memory_limit.h"
+#include "node/files/file_access.h"
 #include "node/files/page_cache.h"
 
 namespace guccho::files {
@@ -119,7 +120,7 @@ class SystemDisk final : public Disk {
     return checked(!may_exist(path) || unlink(path.c_str()) == 0, "remove", path);
   }
   Status make_directory(const std::string& path) override {
-    return checked(mkdir(path.c_str(), 0775) == 0 || errno == EEXIST, "make", path);
+    return checked(mkdir(path.c_str(), new_directory_mode()) == 0 || errno == EEXIST, "make", path);
   }
   Status sync_directory(const std::string& path) override {
     const Descriptor directory(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
@@ -128,7 +129,7 @@ class SystemDisk final : public Disk {
 
  private:
   static Result<std::unique_ptr<File>> open_with(const std::string& path, int flags) {
-    Descriptor file(::open(path.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC | flags, 0664));
+    Descriptor file(::open(path.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC | flags, new_file_mode()));
     if (!file) return cannot("write", path);
     return std::make_unique<SystemFile>(std::move(file), path);
   }
@@ -191,7 +192,7 @@ std::optional<Space> space_at(const std::string& path) {
 }
 
 int open_lock_file(const std::string& path) {
-  const int fd = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0664);
+  const int fd = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, new_file_mode());
   if (fd >= 0 || errno != EACCES) return fd;
   const int of_other_user = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   errno = EACCES;

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "node/base/directory_sync.h"
+#include "node/files/file_access.h"
 
 namespace guccho::files {
 namespace {
@@ -64,7 +65,7 @@ bool StateFile::open_spare() {
     spare_ = Descriptor(open(spare_path_.c_str(), kOpenFlags));
     if (!is_only_name(spare_path_, spare_)) {
       unlink(spare_path_.c_str());
-      spare_ = Descriptor(open(spare_path_.c_str(), kOpenFlags | O_CREAT | O_EXCL, 0664));
+      spare_ = Descriptor(open(spare_path_.c_str(), kOpenFlags | O_CREAT | O_EXCL, new_file_mode()));
       if (!spare_) return false;
     }
     if (!current_) current_ = Descriptor(open(path_.c_str(), kOpenFlags));

@@ -10,7 +10,6 @@
 #include "node/indexer/live_index.h"
 #include "node/indexer/prefix_tree.h"
 #include "node/search/catalog/catalog.h"
-#include "node/search/catalog/index_sizes.h"
 #include "node/store/name_hash.h"
 
 namespace guccho::indexer {
@@ -73,8 +72,6 @@ class IndexSet {
   Totals totals() const;
   size_t building() const { return building_.size(); }
   size_t lost() const { return lost_.size(); }
-  // Without the memory that work() will free.
-  void add_sizes(search::IndexSizes& sizes) const;
 
  private:
   struct Note {

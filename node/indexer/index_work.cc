@@ -126,14 +126,6 @@ IndexState IndexSet::state() const {
   return state;
 }
 
-void IndexSet::add_sizes(search::IndexSizes& sizes) const {
-  for (const auto& [name, held] : indexes_) {
-    const size_t bytes = held.index->bytes();
-    sizes[name].bytes += bytes - std::min(bytes, held.index->index().retired_bytes());
-    sizes[name].documents += held.index->index().size();
-  }
-}
-
 IndexSet::Totals IndexSet::totals() const {
   Totals totals;
   for (const IndexPtr& index : retired_) totals.bytes += index->bytes();

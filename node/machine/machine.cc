@@ -14,6 +14,7 @@
 #include <sstream>
 #include <thread>
 
+#include "node/base/crc.h"
 #include "node/config/limits.h"
 #include "node/files/data_dir.h"
 
@@ -131,7 +132,10 @@ uint64_t most_open_files() {
 }
 
 config::Config defaults_of_this_machine() {
-  return config::defaults_for(limits_of_groups("/sys/fs/cgroup", read_or_empty("/proc/self/cgroup")), usable_cpus());
+  config::Config defaults =
+      config::defaults_for(limits_of_groups("/sys/fs/cgroup", read_or_empty("/proc/self/cgroup")), usable_cpus());
+  defaults.kernel = crc64(0, read_or_empty("/proc/sys/kernel/random/boot_id")) >> 2;  // a count in a file's mark
+  return defaults;
 }
 
 }  // namespace guccho::machine

@@ -16,7 +16,7 @@ constexpr Reason kReasons[] = {
     {"it describes the program or the machine",
      "redis_up redis_version server_name guccho_version redis_git_sha1 redis_git_dirty redis_build_id os "
      "arch_bits monotonic_clock multiplexing_api atomicvar_api gcc_version executable total_system_memory "
-     "total_system_memory_human mem_allocator cluster_enabled valkey_version valkey_release_stage module"},
+     "total_system_memory_human mem_allocator valkey_version valkey_release_stage module"},
     {"nothing here forks",
      "current_cow_peak current_cow_size current_cow_size_age current_fork_perc rdb_last_cow_size aof_last_cow_size "
      "module_fork_in_progress module_fork_last_cow_size latest_fork_usec total_forks used_cpu_sys_children "

@@ -51,7 +51,7 @@ Value instance_info(const Snapshot& s) {
   return std::vector<Sample>{{{{"role", s.replication.is_replica ? "slave" : "master"},
                                {"redis_version", s.server.redis_version},
                                {"redis_build_id", s.server.build_id},
-                               {"redis_mode", "cluster"},
+                               {"redis_mode", s.mode()},
                                {"os", s.server.os},
                                {"maxmemory_policy", s.memory.maxmemory_policy},
                                {"tcp_port", std::to_string(s.server.tcp_port)},

@@ -165,7 +165,7 @@ constexpr Metric kReplicationMetrics[] = {
 
     info_only(Section::kModules, "module", module_lines),
 
-    gauge(kCluster, "cluster_enabled", "redis_cluster_enabled", "1, but 0 in INFO on the router port",
+    gauge(kCluster, "cluster_enabled", "redis_cluster_enabled", "0 on a node alone, and in INFO on the router port",
           GUCCHO_READ(uint64_t{!s.standalone})),
 
     info_only(kKeyspace, "db0", keyspace_lines),

@@ -224,6 +224,9 @@ struct ClusterPart {
   uint64_t suspicions = 0;  // that this node began to have
   uint64_t absences = 0;    // of this node: it stood still
   bool state_not_saved = false;
+  std::string_view bus_protection;
+  uint64_t members_without_proof = 0;
+  uint64_t members_with_other_settings = 0;
   uint64_t electorate_size = 0;
   std::string_view voters_rule;
   bool is_voter = false;
@@ -239,6 +242,9 @@ struct ClusterPart {
   bool refuses_json = false;  // since a replica cannot read it
   bool refuses_bloom = false;
   bool refuses_field_expiry = false;
+  std::string acknowledge_mode;
+  std::string acknowledge_fallback;
+  bool syncs_replies = false;
   uint64_t acknowledge_copies = 0;
   std::string acknowledge_members;
   bool acknowledge_member = false;

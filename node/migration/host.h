@@ -70,7 +70,7 @@ class Host {
   virtual void submit_to_core(cluster::Request request, std::function<void(const cluster::Answer&)> done) = 0;
   // While one of these holds, the data must stay as it is.
   virtual bool paused(UnixMillis now, bool writes) const = 0;
-  virtual bool paused_for_failover(UnixMillis now) const = 0;
+  virtual bool paused_for_failover() const = 0;
   virtual bool fenced() const = 0;
 
   virtual uint16_t worker_count() const = 0;

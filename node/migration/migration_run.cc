@@ -261,7 +261,6 @@ bool MigrationRun::fit_payloads() {
 void MigrationRun::send_and_read() {
   resp::Buffer out;
   const UnixMillis now = wall_now();
-  size_t sent = 0;
   for (Item& item : batch_) {
     if (item.state != Item::State::kToSend) continue;
     const int64_t left = item.expiry ? std::max<int64_t>(1, (*item.expiry - now).count()) : 0;
@@ -271,7 +270,6 @@ void MigrationRun::send_and_read() {
     if (migration_.replace || item.there) request.emplace_back("REPLACE");
     resp::append_request(out, request);
     item.state = Item::State::kUnknown;
-    ++sent;
     if (out.size() < kWriteBytes) continue;
     if (!there_.write(out.view())) return;
     out.clear();

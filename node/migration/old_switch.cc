@@ -43,7 +43,7 @@ Status OldSwitch::hand_over(PeerLink& link) {
 
 Status OldSwitch::claim(PeerLink& link) {
   if (!owns_all()) return fail("this node lost the slots to another one");
-  if (node_.paused_for_failover(wall_now()) || node_.fenced()) return fail("this node hands its slots to a replica");
+  if (node_.paused_for_failover() || node_.fenced()) return fail("this node hands its slots to a replica");
   const auto answer = link.call(name_.request("CLAIM", slots_));
   if (!answer) return learn_outcome();
   if (*answer != "+OK") return fail("the target does not claim the slots: " + plain_error(*answer));

@@ -1,4 +1,4 @@
-// The switch of releases before 0.2.0, for clusters in which a node that matters lacks the confirmation by the voters
+// The switch without a confirmation by the voters, for a move in which a voter or a replica runs Redis or Valkey
 // (moves/unconfirmed.cc). The target's claim, which is on its disk before it answers, decides alone.
 #pragma once
 

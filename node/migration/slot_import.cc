@@ -201,7 +201,7 @@ std::string SlotImporter::confirm_as_replica(const commands::SlotImport& step) {
   return has ? kOk : reply_to(has.error());
 }
 
-// ---- the switch of older releases ----
+// ---- the switch without a confirmation ----
 
 std::string SlotImporter::claim_unconfirmed(const commands::SlotImport& step) {
   if (import_.slots != step.slots) return error_reply("ERR These slots are not arriving");

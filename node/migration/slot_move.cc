@@ -86,7 +86,6 @@ SlotMove::SlotMove(Host& node, Migrations& migrations, const SlotOrder& order, C
 Status SlotMove::run() {
   if (Status s = sort_slots(); !s) return s;
   if (whole_.empty() && by_key_.empty()) return control_.on_begin();
-  if (Status s = check_types(); !s) return s;
   if (Status s = connect(); !s) return s;
   if (Status s = whole_.empty() ? Status() : compare_clocks(); !s) return s;
   if (Status s = move_whole(); !s) return s;
@@ -116,28 +115,6 @@ Status SlotMove::sort_slots() {
   return {};
 }
 
-// The target would refuse the first such value anyway, but without naming the reason.
-Status SlotMove::check_types() {
-  const auto view = node_.view();
-  const cluster::NodeView* target = view->find(order_.target);
-  if (target == nullptr || !target->version.is_guccho()) return {};
-  if (!target->version.knows_histories() && has_values_with(store::Feature::kJson))
-    return fail("JsonUnknown: the slots have JSON documents, and the target is older than 0.4.0");
-  if (target->version.lacks_bloom_filters() && has_values_with(store::Feature::kBloomOrSuggestions))
-    return fail("TypeUnknown: the slots have Bloom filters or suggestions, and the target is older than 0.5.0");
-  return {};
-}
-
-bool SlotMove::has_values_with(store::Feature feature) {
-  size_t values = 0;
-  visit_all(node_, control_.stop, [&](Worker& worker, uint16_t /*index*/) {
-    worker.databases().for_each([&](Database /*db*/, const store::Keyspace& keyspace) {
-      whole_.for_each([&](Slot slot) { values += keyspace.owns(slot) ? keyspace.slot_values_with(slot, feature) : 0; });
-    });
-  });
-  return values != 0;
-}
-
 Status SlotMove::connect() {
   const auto view = node_.view();
   const cluster::NodeView* target = view->find(order_.target);
@@ -160,7 +137,7 @@ Status SlotMove::compare_clocks() {
   if (!answer) return std::unexpected(answer.error());
   const std::string reply = *answer + "\r\n";
   resp::Elements time(reply);
-  if (time.left() != 2) return {};  // release 0.3.0 lacks that question
+  if (time.left() != 2) return {};  // the user may ask neither question
   const auto next_number = [&time] {
     const std::string_view digits = resp::text_of(time.next());
     int64_t number = 0;
@@ -329,9 +306,9 @@ SlotMove::Progress SlotMove::send(const Step& step) {
 Status SlotMove::send_catalog(const cluster::NodeView& target) {
   const search::CatalogPtr catalog = node_.catalog();
   if (std::exchange(sent_catalog_, catalog->stamp()) == catalog->stamp()) return {};
-  if (target.version.is_known() && !target.version.knows_histories()) {
+  if (target.is_other_server()) {
     if (catalog->contents().indexes.empty()) return {};
-    return fail("IndexesUnknown: the cluster has indexes, and the target is older than 0.4.0");
+    return fail("IndexesUnknown: the cluster has indexes, and the target is not Guccho");
   }
   Requests request = link_.spare();
   request.add(Database(), {"CLUSTER", "SETINDEXES", catalog->encoded(), "FIRST"});

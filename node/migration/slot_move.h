@@ -52,8 +52,6 @@ class SlotMove {
   using Progress = Result<cluster::StepResult>;
 
   Status sort_slots();
-  Status check_types();
-  bool has_values_with(store::Feature feature);
   Status connect();
   Status compare_clocks();
   Status move_whole();

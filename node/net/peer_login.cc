@@ -1,4 +1,4 @@
-// The rules for each purpose of a link. docs/tls.md has them as a table.
+// The rules for each purpose of a link. docs/security.md has them as a table.
 #include "node/net/peer_login.h"
 
 #include <utility>

@@ -54,6 +54,7 @@ Stream& Stream::operator=(Stream&& o) noexcept {
   std::swap(wants_write_, o.wants_write_);
   std::swap(undecided_, o.undecided_);
   port_.swap(o.port_);
+  psk_.swap(o.psk_);
   reason_.swap(o.reason_);
   return *this;
 }
@@ -80,11 +81,13 @@ Stream Stream::accepted(int fd, SharedPort port) {
 IoResult Stream::decide() {
   char first = 0;
   if (const IoResult peeked = received(::recv(fd_, &first, 1, MSG_PEEK)); peeked.status != IoStatus::kDone) return peeked;
-  const TlsContexts& contexts = *port_->contexts;
+  static const TlsContexts kNone;
+  const TlsContexts& contexts = port_->contexts ? *port_->contexts : kNone;
   if (first == kTlsHandshakeRecord && port_->for_clients && contexts.for_clients) {
     begin_as_server(contexts.for_clients.get(), port_->client_certificates);
-  } else if (first == kTlsHandshakeRecord && contexts.node_server) {
-    begin_as_server(contexts.node_server.get(), config::TlsAuthClients::kYes);
+  } else if (first == kTlsHandshakeRecord && (contexts.node_server || port_->find_keys)) {
+    begin_as_server(contexts.node_server ? contexts.node_server.get() : Psk::context(), config::TlsAuthClients::kYes);
+    if (port_->find_keys) (psk_ = std::make_unique<Psk>(port_->find_keys))->attach(ssl_);
   } else if (!port_->takes_plaintext) {
     // Unread input would turn the close into a reset, and the client would not see the reason.
     (void)::recv(fd_, nullptr, INT_MAX, MSG_TRUNC);
@@ -126,6 +129,17 @@ void Stream::begin_as_client(SSL_CTX* context, const std::string& server_name) {
   if (!server_name.empty() && !is_ip(server_name)) SSL_set_tlsext_host_name(ssl_, server_name.c_str());
   SSL_set_fd(ssl_, fd_);
   SSL_set_connect_state(ssl_);
+}
+
+void Stream::begin_with_key(NamedKey key) {
+  begin_as_client(Psk::context(), {});
+  (psk_ = std::make_unique<Psk>(std::move(key)))->attach(ssl_);
+}
+
+// After a fatal alert, OpenSSL calls a finished handshake unfinished again. The peer's Finished message stays.
+bool Stream::awaits_key() const {
+  char first = 0;
+  return psk_ && (ssl_ == nullptr || SSL_get_peer_finished(ssl_, &first, 1) == 0);
 }
 
 IoResult Stream::handshake() {

@@ -13,6 +13,7 @@
 
 #include "node/base/result.h"
 #include "node/config/config.h"
+#include "node/net/psk.h"
 #include "node/net/tls.h"
 
 using SSL = struct ssl_st;
@@ -41,6 +42,7 @@ struct SharedPort {
   bool for_clients = false;  // otherwise TLS is for nodes only
   config::TlsAuthClients client_certificates = config::TlsAuthClients::kNo;
   bool takes_plaintext = true;
+  Psk::Finder find_keys = {};  // with it, a node may prove a key instead of a certificate, and `contexts` may be null
 };
 
 // TLS handshakes of this process that ended in an error of TLS: of the protocol, a certificate, a refusal.
@@ -64,12 +66,18 @@ class Stream {
   // These turn a plain stream into TLS before its first byte. A `server_name` that is empty or an address is not sent.
   void begin_as_client(SSL_CTX* context, const std::string& server_name);
   void begin_as_peer(Transport transport, const TlsContexts* contexts);
+  void begin_with_key(NamedKey key);
   // For a client that checks the server's name before it sends anything.
   IoResult handshake();
   // After the handshake: whether the peer's certificate is for this host name or address.
   bool is_certified_for(const std::string& name) const;
   // Before a read or write, in a thread where another library may have left errors of OpenSSL.
   void forget_other_errors() const;
+
+  // Whether this end has a key, and the handshake has not succeeded.
+  bool awaits_key() const;
+  // Null unless the peer has proved a key.
+  const NamedKey* proven_key() const { return psk_ && !awaits_key() && !psk_->used().key.empty() ? &psk_->used() : nullptr; }
 
   int fd() const { return fd_; }
   bool is_open() const { return fd_ >= 0; }
@@ -110,6 +118,7 @@ class Stream {
   bool wants_write_ = false;
   bool undecided_ = false;
   std::unique_ptr<SharedPort> port_;  // keeps the contexts that a handshake chooses from
+  std::unique_ptr<Psk> psk_;
   std::string reason_;
 };
 

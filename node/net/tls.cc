@@ -9,9 +9,12 @@
 #include <algorithm>
 #include <cstring>
 #include <ctime>
+#include <filesystem>
+#include <fstream>
 #include <sstream>
 #include <string>
 
+#include "node/base/encoding.h"
 #include "node/config/live_settings.h"
 
 namespace guccho::net {
@@ -22,6 +25,17 @@ std::string openssl_error() {
   if (const unsigned long code = ERR_get_error(); code != 0) ERR_error_string_n(code, text, sizeof text);
   ERR_clear_error();
   return text;
+}
+
+// OpenSSL reads PEM with UTF-8's byte order mark and CRLF, but its error for UTF-16 does not name the cause.
+std::string why_not_loaded(const std::string& path, const std::string& openssl_reason) {
+  std::error_code error;
+  if (!std::filesystem::is_regular_file(path, error)) return openssl_reason;  // opening a pipe again could block
+  char start[256];
+  std::ifstream file(path, std::ios::binary);
+  file.read(start, sizeof start);
+  const Result<std::string> text = text_of_file({start, static_cast<size_t>(file.gcount())});
+  return text ? openssl_reason : text.error().text + ", in the PEM format";
 }
 
 // The password of a key file, as OpenSSL asks for it.
@@ -65,10 +79,10 @@ Status load_certificate(SSL_CTX* context, const CertificateFiles& files) {
   SSL_CTX_set_default_passwd_cb_userdata(context, const_cast<std::string*>(&files.password));
   const std::string prefix = files.directive_prefix;
   if (SSL_CTX_use_certificate_chain_file(context, files.cert.c_str()) != 1) {
-    return fail(prefix + "cert-file: cannot load '" + files.cert + "': " + openssl_error());
+    return fail(prefix + "cert-file: cannot load '" + files.cert + "': " + why_not_loaded(files.cert, openssl_error()));
   }
   if (SSL_CTX_use_PrivateKey_file(context, files.key.c_str(), SSL_FILETYPE_PEM) != 1) {
-    return fail(prefix + "key-file: cannot load '" + files.key + "': " + openssl_error());
+    return fail(prefix + "key-file: cannot load '" + files.key + "': " + why_not_loaded(files.key, openssl_error()));
   }
   if (SSL_CTX_check_private_key(context) != 1) {
     return fail(prefix + "key-file: '" + files.key + "' does not belong to the certificate '" + files.cert + "'");
@@ -85,7 +99,8 @@ Status load_authorities(SSL_CTX* context, const config::Config& c) {
   const char* file = c.tls_ca_cert_file.empty() ? nullptr : c.tls_ca_cert_file.c_str();
   const char* dir = c.tls_ca_cert_dir.empty() ? nullptr : c.tls_ca_cert_dir.c_str();
   if (SSL_CTX_load_verify_locations(context, file, dir) != 1) {
-    return fail("tls-ca-cert-file: cannot load '" + c.tls_ca_cert_file + c.tls_ca_cert_dir + "': " + openssl_error());
+    return fail("tls-ca-cert-file: cannot load '" + c.tls_ca_cert_file + c.tls_ca_cert_dir +
+                "': " + why_not_loaded(c.tls_ca_cert_file, openssl_error()));
   }
   return {};
 }
@@ -260,7 +275,7 @@ Result<SslContext> load_client_context(const TlsFiles& files) {
     const unsigned long code = ERR_get_error();
     ERR_clear_error();
     const char* text = ERR_SYSTEM_ERROR(code) ? std::strerror(ERR_GET_REASON(code)) : ERR_reason_error_string(code);
-    return fail(file + ": " + (text != nullptr ? text : "an error of TLS"));
+    return fail(file + ": " + why_not_loaded(file, text != nullptr ? text : "an error of TLS"));
   };
   Result<SslContext> made = make_context(config::Config(), false);
   if (!made) return made;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "node/base/clock.h"
 #include "node/base/log.h"
 #include "node/persistence/aof_writer.h"
 
@@ -10,7 +11,14 @@ namespace guccho::persistence {
 namespace {
 
 constexpr Millis kSecond(1000);
+// No reply waits for a replica's writes to its AOF, so it gathers them for so long, or up to so many bytes.
+constexpr Millis kGatherTime(10);
+constexpr int64_t kGatheredBytes = int64_t{256} << 10;
 constexpr size_t kMostCopied = size_t{1} << 20;
+
+bool syncs_each_second(config::Fsync policy) {
+  return policy == config::Fsync::kEverysec || policy == config::Fsync::kAuto;
+}
 
 }  // namespace
 
@@ -18,6 +26,7 @@ void AofWriter::run() {
   prctl(PR_SET_TIMERSLACK, 1000);  // a group is gathered for less than the default slack of 50 us
   Lock lock(mutex_);
   for (std::string logged; !stopping_; sleep(lock)) {
+    if (background_.has_ended()) end_background_sync();
     catch_up(lock);
     if (is_sync_due()) sync(lock);
     for (; !calls_.empty(); calls_.pop_front()) calls_.front()(lock);
@@ -33,6 +42,7 @@ void AofWriter::run() {
     const Status ended = on_disk(lock, [this] { return files_.mark_end(log_.head()); });
     if (!ended) log::warning("AofNotWritten: {}", ended.error().text);
   }
+  (void)background_.wait();
   files_.detach();
 }
 
@@ -46,7 +56,11 @@ void AofWriter::sleep(Lock& lock) {
     return;
   } else if (writing_) {
     wake_at = written_ + 1;
-    if (policy_ == config::Fsync::kEverysec && synced_ < written_) until = last_sync_ + kSecond;
+    if (syncs_each_second(policy_) && synced_ < written_ && !background_.is_begun()) until = last_sync_ + kSecond;
+    if (is_replica_ && !is_strict() && now < last_write_ + kGatherTime) {
+      wake_at += kGatheredBytes;
+      until = std::min<Instant>(until, last_write_ + kGatherTime);
+    }
     // The clients that were just answered write again in a moment. A sync that began with the first of them would make
     // the others wait for two. So the next one begins when about as much has come, or after a quarter of a sync's time.
     if (const Instant gathered = last_sync_ + sync_took_ + sync_took_ / 4; is_strict() && now < gathered) {
@@ -61,8 +75,16 @@ void AofWriter::sleep(Lock& lock) {
   lock.lock();
 }
 
-// Fails, too, when the writer stopped following the log meanwhile.
+// Waits for the sync in the background first. If that has failed, so does this call, since no sync is ever repeated.
 Status AofWriter::on_disk(Lock& lock, const std::function<Status()>& work) {
+  return beside_sync(lock, [&] {
+    const Status synced = background_.wait();
+    return synced ? work() : synced;
+  });
+}
+
+// Fails, too, when the writer stopped following the log meanwhile.
+Status AofWriter::beside_sync(Lock& lock, const std::function<Status()>& work) {
   const uint64_t attempt = attempt_;
   busy_since_.store(nanos_now());
   lock.unlock();
@@ -72,7 +94,10 @@ Status AofWriter::on_disk(Lock& lock, const std::function<Status()>& work) {
   facts_.size = files_.size();
   facts_.base_size = files_.base_size();
   facts_.parts = files_.part_count();
-  if (std::exchange(hung_, false)) publish();
+  if (hung_ && !is_hung()) {
+    hung_ = false;
+    publish();
+  }
   return attempt == attempt_ ? outcome : Status(fail("the AOF was given up meanwhile"));
 }
 
@@ -80,12 +105,7 @@ Status AofWriter::on_disk(Lock& lock, const std::function<Status()>& work) {
 Status AofWriter::slow_on_disk(Lock& lock, const std::function<Status()>& work) {
   const uint64_t attempt = attempt_;
   const uint64_t late = nanos_now() + std::chrono::nanoseconds(kSecond).count();
-  if (!is_strict()) {
-    gate_.grace_until_.store(late);
-    publish();
-  }
   Status outcome = on_disk(lock, work);
-  gate_.grace_until_.store(0);
   if (nanos_now() > late) ++facts_.delayed_syncs;
   if (!outcome && attempt == attempt_) stop_following(outcome.error().text);
   return outcome;
@@ -119,7 +139,7 @@ bool AofWriter::write_until(Lock& lock, int64_t end) {
     buffer_.assign(log_.read(at, end).substr(0, kMostCopied));
     const bool notes_time = at == written_ && at < end && timestamps_.load();
     at += std::ssize(buffer_);
-    const Status wrote = on_disk(lock, [this, &room, notes_time, is_last = at == end] {
+    const Status wrote = beside_sync(lock, [this, &room, notes_time, is_last = at == end] {
       Status s = notes_time ? files_.note_time(wall_now().time_since_epoch().count() / 1000) : Status();
       if (s && !buffer_.empty()) s = files_.append(buffer_, is_last);
       room = files_.check_room();
@@ -135,6 +155,7 @@ bool AofWriter::write_until(Lock& lock, int64_t end) {
     return false;
   } while (at < end);
   written_ = end;
+  if (is_replica_) last_write_ = monotonic_now();
   log_.pin(end);
   if (attached_) failure_.clear();
   shortage_ = room ? "" : room.error().text;
@@ -166,16 +187,34 @@ void AofWriter::take_cut(Lock& lock) {
 
 bool AofWriter::is_sync_due() const {
   if (!writing_ || synced_ == written_) return false;
-  if (is_strict() || synced_ < sync_wanted_) return true;
-  return policy_ == config::Fsync::kEverysec && monotonic_now() >= last_sync_ + kSecond;
+  if (is_strict()) return true;
+  if (background_.is_begun()) return false;
+  if (synced_ < sync_wanted_) return true;
+  return syncs_each_second(policy_) && monotonic_now() >= last_sync_ + kSecond;
 }
 
+// Replies that wait only for their write() must not wait for a sync, so this thread goes on writing meanwhile.
 void AofWriter::sync(Lock& lock) {
   last_sync_ = monotonic_now();
+  if (!is_strict()) {
+    syncing_until_ = written_;
+    syncing_attempt_ = attempt_;
+    return background_.begin([this] { return files_.sync(); });
+  }
   if (!slow_on_disk(lock, [this] { return files_.sync(); })) return;
   sync_took_ = monotonic_now() - last_sync_;
   group_bytes_ = log_.head() - synced_;
   synced_ = written_;
+  publish();
+}
+
+void AofWriter::end_background_sync() {
+  const Status synced = background_.wait();
+  hung_ = false;
+  if (monotonic_now() > last_sync_ + kSecond) ++facts_.delayed_syncs;
+  if (syncing_attempt_ != attempt_) return publish();
+  if (!synced) return stop_following(synced.error().text);
+  synced_ = syncing_until_;
   publish();
 }
 

@@ -3,6 +3,7 @@
 
 #include <future>
 
+#include "node/base/clock.h"
 #include "node/base/log.h"
 
 namespace guccho::persistence {
@@ -12,6 +13,7 @@ AofWriter::AofWriter(files::Disk& disk, const AofNames& names, oplog::Replicatio
     : disk_(disk), log_(log), advanced_(std::move(advanced)), files_(disk, names) {}
 
 void AofWriter::start() {
+  background_.start();
   thread_ = std::thread([this] { run(); });
 }
 
@@ -23,6 +25,7 @@ void AofWriter::stop() {
   }
   wakeup_.notify();
   thread_.join();
+  background_.stop();
 }
 
 Status AofWriter::call(const std::function<Status(Lock&)>& work) {
@@ -38,16 +41,37 @@ Status AofWriter::call(const std::function<Status(Lock&)>& work) {
 
 // ---- the mark ----
 
-void AofWriter::configure(bool wanted, config::Fsync policy) {
+void AofWriter::configure(bool wanted, config::Fsync policy, uint64_t kernel) {
   const Lock lock(mutex_);
   policy_ = policy;
-  const bool complete = wanted && policy == config::Fsync::kAlways;
-  if (std::exchange(mark_.complete, complete) != complete && following_) add_cut(Cut::Kind::kContinue);
-  if (std::exchange(wanted_, wanted) && !wanted) {
+  kernel_ = kernel;
+  const bool was_wanted = std::exchange(wanted_, wanted);
+  update_mark(mark_.origin);
+  if (was_wanted && !wanted) {
     promised_ = false;
     following_ && !gate_.stuck_.load() ? add_cut(Cut::Kind::kEnd) : stop_following("");
   }
   publish();
+}
+
+void AofWriter::set_role(const Origin& origin, bool is_replica, uint64_t sync_order) {
+  const Lock lock(mutex_);
+  if (origin == mark_.origin && is_replica == is_replica_ && sync_order == sync_order_) return;
+  is_replica_ = is_replica;
+  sync_order_ = sync_order;
+  update_mark(origin);
+  publish();
+  wakeup_.notify();
+}
+
+// Replies go on waiting for the disk until the part with the new mark is there (is_strict()).
+void AofWriter::update_mark(const Origin& origin) {
+  const bool is_auto = wanted_ && policy_ == config::Fsync::kAuto;
+  const Mark before = mark_;
+  mark_.origin = origin;
+  mark_.complete = (wanted_ && policy_ == config::Fsync::kAlways) || (is_auto && sync_order_ != 0);
+  mark_.kernel = is_auto && origin.generation != 0 ? kernel_ : 0;
+  if (mark_ != before && following_) add_cut(Cut::Kind::kContinue);
 }
 
 void AofWriter::change_mark(const std::function<void(Mark&)>& change) {
@@ -177,14 +201,17 @@ Status AofWriter::wait_until_synced() {
   return {};
 }
 
-void AofWriter::watch() {
-  const auto hangs = [this] {
-    const uint64_t since = busy_since_.load();
+bool AofWriter::is_hung() const {
+  const auto is_long_ago = [](uint64_t since) {
     return since != 0 && std::chrono::nanoseconds(nanos_now() - since) > kHungAfter;
   };
-  if (!hangs() && !gate_.stuck_.load()) return;
+  return is_long_ago(busy_since_.load()) || is_long_ago(background_.busy_since());
+}
+
+void AofWriter::watch() {
+  if (!is_hung() && !gate_.stuck_.load()) return;
   const Lock lock(mutex_);
-  hung_ = hangs();
+  hung_ = is_hung();
   if (log_.pinned_bytes() > kMostBytes && (hung_ || !failure_.empty())) return stop_following(error());
   publish();
 }
@@ -203,7 +230,10 @@ void AofWriter::publish() {
   published_synced_.store(counts ? synced_ : -1);
   if (counts) gate_.released_.store(is_strict() ? synced_ : written_);
   gate_.stuck_.store(hung_ || !failure_.empty() || (promised_ && !attached_));
-  gate_.mode_.store(!promised_ ? Mode::kOff : is_strict() ? Mode::kSynced : Mode::kWritten);
+  const Mode unsynced = policy_ == config::Fsync::kAuto ? Mode::kAllWritten : Mode::kWritten;
+  gate_.mode_.store(!promised_ ? Mode::kOff : is_strict() ? Mode::kSynced : unsynced);
+  // The start of a part syncs the part before it.
+  if (!promised_ || (attached_ && cuts_.empty() && part_is_complete_)) done_sync_order_.store(sync_order_);
   gate_.version_.fetch_add(1);
   advanced_();
 }

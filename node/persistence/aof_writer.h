@@ -1,7 +1,7 @@
 // The thread that copies the replication log into the AOF. No worker touches the disk, so reads go on when it hangs.
 //
 // A part holds the log's bytes as they are, behind one mark. So each change of the mark (replication ID, generation,
-// appendfsync) is a "cut": a position in the log at which a new part begins.
+// whether replies wait for the disk) is a "cut": a position in the log at which a new part begins.
 //
 // A failed write is cut back and tried again each second. After any other failure the writer stops following the log,
 // and only a new base from memory helps: a sync is never repeated.
@@ -17,6 +17,7 @@
 #include "node/base/wakeup.h"
 #include "node/oplog/replication_log.h"
 #include "node/persistence/aof_files.h"
+#include "node/persistence/background_sync.h"
 #include "node/persistence/reply_gate.h"
 
 namespace guccho::persistence {
@@ -41,7 +42,12 @@ class AofWriter {
 
   // ---- the mark ----
 
-  void configure(bool wanted, config::Fsync policy);
+  // `kernel`: see Mark.
+  void configure(bool wanted, config::Fsync policy, uint64_t kernel = 0);
+  // With the policy `auto`, replies wait for the disk while `sync_order` is not 0 (cluster/in_sync/machines.cc).
+  void set_role(const Origin& origin, bool is_replica, uint64_t sync_order);
+  // The last such order for which the whole log is on disk.
+  uint64_t done_sync_order() const { return done_sync_order_.load(); }
   void set_timestamps(bool wanted) { timestamps_.store(wanted); }
   void change_mark(const std::function<void(Mark&)>& change);
   // With the offset of the log's head.
@@ -105,11 +111,15 @@ class AofWriter {
   void run();
   Status call(const std::function<Status(Lock&)>& work);
   Status on_disk(Lock& lock, const std::function<Status()>& work);
+  Status beside_sync(Lock& lock, const std::function<Status()>& work);
   void catch_up(Lock& lock);
   bool write_until(Lock& lock, int64_t end);
   void take_cut(Lock& lock);
   bool is_sync_due() const;
   void sync(Lock& lock);
+  void end_background_sync();
+  void update_mark(const Origin& origin);
+  bool is_hung() const;
   Status slow_on_disk(Lock& lock, const std::function<Status()>& work);
   void sleep(Lock& lock);
   Status install(Lock& lock, files::NewFile& base);
@@ -128,6 +138,7 @@ class AofWriter {
   ReplyGate gate_;
   std::atomic<int64_t> wake_at_{kNever};
   std::atomic<int64_t> published_synced_{-1};
+  std::atomic<uint64_t> done_sync_order_{0};
   std::atomic<bool> refuses_writes_{false};
   std::atomic<bool> timestamps_{false};
   std::atomic<uint64_t> busy_since_{0};
@@ -135,12 +146,18 @@ class AofWriter {
   // The thread's own.
   AofFiles files_;
   std::string buffer_;
+  BackgroundSync background_{wakeup_};
+  int64_t syncing_until_ = 0;
+  uint64_t syncing_attempt_ = 0;
 
   mutable std::mutex mutex_;
   std::deque<std::function<void(Lock&)>> calls_;
   bool stopping_ = false;
   bool wanted_ = false;  // appendonly
   config::Fsync policy_ = config::Fsync::kEverysec;
+  uint64_t kernel_ = 0;
+  bool is_replica_ = false;
+  uint64_t sync_order_ = 0;
   Mark mark_;
   std::deque<Cut> cuts_;
   bool following_ = false;  // what the log gets from now on goes into a part
@@ -153,6 +170,7 @@ class AofWriter {
   int64_t written_ = 0;
   int64_t synced_ = 0;
   int64_t sync_wanted_ = 0;
+  Instant last_write_{};
   Instant last_sync_{};
   Micros sync_took_{0};
   int64_t group_bytes_ = 0;  // what the clients of `always` wrote in the last round

@@ -1,5 +1,5 @@
-// The file has one line: the boot ID, the era and an offset. Each start and each full sync begins a new era, also under
-// an older release. So the file never fits an AOF that went on without it.
+// The file has one line: the boot ID, the era and an offset. Each start and each full sync begins a new era. So the
+// file never fits an AOF that went on without it.
 #include "node/persistence/kept_boot.h"
 
 #include <fmt/format.h>

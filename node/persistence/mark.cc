@@ -12,9 +12,9 @@
 namespace guccho::persistence {
 
 std::string print_mark(const Mark& mark) {
-  return fmt::format("node={} generation={} era={} repl-id={} offset={} complete={:d}{}{}", mark.origin.node.view(),
+  return fmt::format("node={} generation={} era={} repl-id={} offset={} complete={:d}{}{}{}", mark.origin.node.view(),
                      mark.origin.generation, mark.era, mark.replication_id, mark.offset, mark.complete,
-                     mark.in_aof ? " in-aof=1" : "",
+                     mark.kernel != 0 ? fmt::format(" kernel={}", mark.kernel) : "", mark.in_aof ? " in-aof=1" : "",
                      mark.lineage.is_known() ? " history=" + timelines::print_history(mark.lineage) : "");
 }
 
@@ -34,6 +34,7 @@ std::optional<Mark> parse_mark(std::string_view text) {
               .replication_id = values["repl-id"],
               .offset = *offset,
               .complete = values["complete"] == "1",
+              .kernel = static_cast<uint64_t>(parse_count(values["kernel"]).value_or(0)),
               .in_aof = values["in-aof"] == "1",
               .lineage = timelines::parse_history(values["history"])};
 }

@@ -32,6 +32,8 @@ struct Mark {
   int64_t offset = 0;  // in the replication log: of an RDB's data, of an incremental file's first command
   // The node acknowledges no write of this generation that the file lacks: `always`, or the save before an exit.
   bool complete = false;
+  // Not 0: the kernel with this boot ID gets each write before its reply leaves. While it runs, the file is complete.
+  uint64_t kernel = 0;
   // Of a snapshot file: the AOF had all of its data on disk before the file got its name.
   bool in_aof = false;
   // Of an incremental file: the root and the timelines. The base and the commands give the rest of the history.

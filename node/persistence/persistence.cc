@@ -3,6 +3,7 @@
 
 #include <future>
 
+#include "node/base/clock.h"
 #include "node/base/log.h"
 
 namespace guccho::persistence {
@@ -30,7 +31,7 @@ SetAsideLimits Persistence::set_aside_limits() const {
 
 Result<uint64_t> Persistence::open() {
   const auto config = node_.config();
-  aof_.configure(config->appendonly, config->appendfsync);
+  aof_.configure(config->appendonly, config->appendfsync, config->kernel);
   aof_.set_timestamps(config->aof_timestamp_enabled);
   aof_.start();
   if (Status s = config->appendonly ? aof_.open() : Status(); !s) return fail("appendonly: " + s.error().text);
@@ -127,7 +128,7 @@ void Persistence::after_full_sync(int fd, const std::function<void()>& between) 
 }
 
 void Persistence::reconfigure(const config::Config& old, const config::Config& fresh) {
-  aof_.configure(fresh.appendonly, fresh.appendfsync);
+  aof_.configure(fresh.appendonly, fresh.appendfsync, fresh.kernel);
   aof_.set_timestamps(fresh.aof_timestamp_enabled);
   if (fresh.appendonly && !old.appendonly) saver_.rewrite();
 }

@@ -4,8 +4,6 @@
 #include <atomic>
 #include <cstdint>
 
-#include "node/base/clock.h"
-
 namespace guccho::persistence {
 
 class ReplyGate {
@@ -26,9 +24,7 @@ class ReplyGate {
     const Mode mode = mode_.load();
     if (mode == Mode::kOff || position <= released_.load()) return Verdict::kSend;
     if (stuck_.load()) return wrote ? Verdict::kUncertain : Verdict::kSend;
-    if (mode == Mode::kSynced) return Verdict::kWait;
-    const uint64_t grace = grace_until_.load();
-    return !wrote || (grace != 0 && nanos_now() < grace) ? Verdict::kSend : Verdict::kWait;
+    return wrote || mode != Mode::kWritten ? Verdict::kWait : Verdict::kSend;
   }
 
  private:
@@ -36,14 +32,14 @@ class ReplyGate {
 
   enum class Mode : uint8_t {
     kOff,
-    kWritten,  // a reply to a write waits until the kernel has the write, so that it survives the process
-    kSynced    // every reply waits until the disk has all that it may tell of
+    kWritten,     // a reply to a write waits until the kernel has the write, so that it survives the process
+    kAllWritten,  // so does a reply to a read
+    kSynced       // every reply waits until the disk has all that it may tell of
   };
 
   std::atomic<Mode> mode_{Mode::kOff};
   std::atomic<bool> stuck_{false};
   std::atomic<int64_t> released_{-1};
-  std::atomic<uint64_t> grace_until_{0};  // in kWritten, replies do not wait for the first second of a sync
   std::atomic<uint64_t> version_{0};
 };
 

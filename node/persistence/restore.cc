@@ -149,6 +149,7 @@ class Restorer {
     if (!mark && replayed->command_bytes == 0) {
       restored.origin = Origin();
       restored.complete = false;
+      restored.kernel = 0;
       if (restored.history.is_known()) next_offset_ = restored.offset;
       return {};
     }
@@ -164,6 +165,7 @@ class Restorer {
     restored.offset = end;
     restored.origin = ours ? mark->origin : Origin();
     restored.complete = ours && (mark->complete || replayed->end_mark);
+    restored.kernel = unedited ? mark->kernel : 0;
     next_offset_ = unedited ? std::optional(end) : std::nullopt;
     return {};
   }

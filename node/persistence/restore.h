@@ -36,6 +36,7 @@ struct Restored {
   bool from_aof = false;
   Origin origin;               // empty when another program wrote last
   bool complete = false;       // see Mark
+  uint64_t kernel = 0;         // likewise
   std::string replication_id;  // empty: no replication can be continued
   int64_t offset = 0;
   uint64_t last_part_size = 0;  // without a torn end

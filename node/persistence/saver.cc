@@ -1,6 +1,7 @@
 // Orders, and how they ended. saver_files.cc writes the files.
 #include "node/persistence/saver.h"
 
+#include "node/base/clock.h"
 #include "node/base/log.h"
 
 namespace guccho::persistence {

@@ -1,6 +1,7 @@
 // How the saver fills a file and gives it its place.
 #include <cstdlib>
 
+#include "node/base/clock.h"
 #include "node/base/log.h"
 #include "node/dataset/load.h"
 #include "node/dataset/save_at_once.h"
@@ -52,6 +53,7 @@ Status Saver::write_marked_dump(bool complete,
     writes_at_cut_ = node_.write_count();
     Mark mark = aof_.mark();
     mark.complete = complete;
+    mark.kernel = 0;
     mark.in_aof = in_aof = !aof_failed && aof_.synced() >= 0 && !aof_.is_stuck();
     return mark;
   };

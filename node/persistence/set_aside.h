@@ -18,6 +18,8 @@
 
 namespace guccho::persistence {
 
+inline constexpr const char* kSetAsideFolder = "set-aside";
+
 // Any thread. files() and the functions about the ordered copy do not wait for the disk.
 class SetAsideFolder {
  public:
@@ -35,7 +37,10 @@ class SetAsideFolder {
   static std::string name_of_record(const std::string& tail);
 
   SetAsideFolder(files::Disk& disk, const std::string& data_directory, std::function<SetAsideLimits()> limits)
-      : disk_(disk), parent_(data_directory), path_(data_directory + "/set-aside"), limits_(std::move(limits)) {}
+      : disk_(disk),
+        parent_(data_directory),
+        path_(data_directory + "/" + kSetAsideFolder),
+        limits_(std::move(limits)) {}
 
   const std::string& path() const { return path_; }
   bool has(const std::string& name) const;

@@ -22,14 +22,13 @@ using commands::Feature;
 std::string_view refusal_for(Feature unknown);
 
 inline constexpr std::string_view kDatabasesRefusal =
-    "DatabasesUnknown: other databases than 0 hold keys, and the replica is not Guccho or is an earlier version";
+    "DatabasesUnknown: other databases than 0 hold keys, and the replica is not Guccho";
 
-// Whether the replica at `ip` is a member of the cluster for which cluster::PeerVersion::is_older() holds.
-bool is_older_member(const ReplicaHello& hello, std::string_view ip, const cluster::View& view);
+// Whether the replica at `ip` is a member of the cluster that runs Redis or Valkey.
+bool is_other_server(const ReplicaHello& hello, std::string_view ip, const cluster::View& view);
 
-// By what the replica at `ip` told; one that told nothing is taken for Redis 7.0.
-std::vector<Feature> unknown_features(const ReplicaHello& hello, std::string_view ip, const cluster::View& view,
-                                      const config::Config& config);
+// By what the replica told; one that told nothing is taken for Redis 7.0.
+std::vector<Feature> unknown_features(const ReplicaHello& hello, const config::Config& config);
 
 // Our own replicas tell Valkey's version too, and the capability besides.
 inline rdb::Flavor flavor_of(const ReplicaHello& hello) {

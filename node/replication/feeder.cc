@@ -35,13 +35,13 @@ bool Feeder::can_continue(const SyncRequest& request) const {
 }
 
 void Feeder::serve(ReplicaFeed& feed, const SyncRequest& request) {
-  feed.unknown_features = unknown_features(feed.hello, feed.ip, *node_.view(), *node_.config());
+  feed.unknown_features = unknown_features(feed.hello, *node_.config());
   publish_unknown_features();
   for (const Feature feature : feed.unknown_features) {
     const auto uses_it = [feature](const store::Keyspace* keyspace) { return keyspace->values_with(feature) != 0; };
     if (std::ranges::any_of(node_.keyspaces(), uses_it)) return refuse(feed, refusal_for(feature));
   }
-  if (node_.uses_other_databases() && is_older_member(feed.hello, feed.ip, *node_.view()))
+  if (node_.uses_other_databases() && is_other_server(feed.hello, feed.ip, *node_.view()))
     return refuse(feed, kDatabasesRefusal);
   if (can_continue(request) && !node_.log_dialect().find_used(feed.unknown_features, request.offset - 1)) {
     ++counters_.partial_ok;

@@ -43,7 +43,7 @@ class Host : public virtual dataset::Host {
 
   virtual std::shared_ptr<const cluster::View> view() const = 0;
   virtual void tell_core(cluster::Event event) = 0;
-  virtual bool paused_for_failover(UnixMillis now) const = 0;
+  virtual bool paused_for_failover() const = 0;
   // Clients are answered LOADING.
   virtual void set_loading(bool loading) = 0;
   // As run_exclusively(), but returns at once.

@@ -134,7 +134,6 @@ class PrimaryLink final : public EventHandler {
   std::optional<Instant> short_since_;  // of the room for the long command in the input
   resp::Buffer out_;
   resp::CommandParser parser_;
-  UnixMillis connected_at_{};
   // What the next lines of the handshake answer, before PSYNC's.
   enum class Answer : uint8_t { kPassword, kIdLength, kId, kOther };
   std::deque<Answer> answers_;

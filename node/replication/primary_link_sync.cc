@@ -62,17 +62,12 @@ void PrimaryLink::send_handshake() {
   // Valkey hands over at its shutdown only after this. Redis answers with an error, which does no harm.
   request({"REPLCONF", "set-cluster-node-id", view->self().id.view()});
   answers_.push_back(Answer::kOther);
-  connected_at_ = wall_now();
   send(b.view());
 }
 
 bool PrimaryLink::is_our_primary(std::string_view name) const {
   const auto id = NodeId::parse(name);
-  if (!id || *id == primary_) return true;
-  // Older versions go by their former name after CLUSTER RESET HARD. On the bus it has proved who it is.
-  const auto view = thread_.node.view();
-  const cluster::NodeView* n = view->find(primary_);
-  return n != nullptr && n->link_up && n->pong_received > connected_at_;
+  return !id || *id == primary_;
 }
 
 void PrimaryLink::send_psync() {

@@ -144,7 +144,7 @@ void Replication::end_session(uint64_t client_id) {
 bool Replication::may_append() const {
   if (!node_.replication_log().active() || link() || !node_.view()->self().is_primary()) return false;
   if (node_.view()->lacks_valid_data()) return false;  // a record would make an older copy diverge
-  return !node_.paused_for_failover(wall_now());       // the offset that the replica waits for is final
+  return !node_.paused_for_failover();  // the offset that the replica waits for is final
 }
 
 void Replication::append_own(std::string_view request) {

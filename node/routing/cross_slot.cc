@@ -28,14 +28,13 @@ std::string cross_slot_advice(std::string_view key, std::string_view other, Apar
   constexpr size_t kShown = 64;
   key = key.substr(0, kShown);
   other = other.substr(0, kShown);
-  const bool older = how == Apart::kSlotsOfOlderShard;
+  const bool is_mixed = how == Apart::kSlotsOfMixedShard;
   std::string text = fmt::format(
       "CROSSSLOT Keys in request don't hash to the same slot: {:?} and {:?} are {}. {}, or give them one hash tag, as "
       "in "
       "{:?} and {:?}",
-      key, other,
-      older ? "in a shard with a node that is not Guccho or is an earlier version" : "on different primaries",
-      older ? "Replace that node" : "Use a cluster of one primary", fmt::format("{{tag}}{}", key),
+      key, other, is_mixed ? "in a shard with a node that is not Guccho" : "on different primaries",
+      is_mixed ? "Replace that node" : "Use a cluster of one primary", fmt::format("{{tag}}{}", key),
       fmt::format("{{tag}}{}", other));
   for (const auto& [prefix, advice] : kAdviceByPrefix) {
     if (key.starts_with(prefix) || other.starts_with(prefix)) return fmt::format("{}. {}", text, advice);

@@ -13,7 +13,7 @@ inline constexpr std::string_view kNeedsOnePrimary =
 
 enum class Apart : uint8_t {
   kPrimaries,
-  kSlotsOfOlderShard,  // one primary has both, and RouteTable::needs_one_slot
+  kSlotsOfMixedShard,  // one primary has both, and RouteTable::needs_one_slot
 };
 
 std::string cross_slot_advice(std::string_view key, std::string_view other, Apart how);

@@ -26,11 +26,8 @@ void note_members(RouteTable& routes, const cluster::View& view) {
   for (size_t i = 1; i < view.nodes.size(); ++i) {
     const cluster::NodeView& node = view.nodes[i];
     if (!node.has(bus::kFlagHandshake)) routes.is_alone = false;
-    if (node.version.lacks_claims()) routes.keeps_outcomes = false;
-    if (node.version.lacks_healing()) routes.commits = false;
-    if (node.version.is_known() && !node.version.knows_histories()) routes.isolates = false;
-    if (!node.is_older()) continue;
-    routes.has_older = true;
+    if (!node.is_other_server()) continue;
+    routes.has_other_server = true;
     routes.needs_one_slot[i] = true;
     if (node.primary != cluster::kNoNode) routes.needs_one_slot[node.primary] = true;
   }

@@ -18,11 +18,10 @@ struct RouteTable {
   bool serves_all = false;
   bool has_one_primary = false;  // which owns all slots
   bool is_alone = false;         // it knows no other member
-  bool has_older = false;        // see NodeView::is_older
-  bool keeps_outcomes = true;    // no member is known to lack the outcomes of forwarded writes
-  bool commits = true;           // ... nor the commit of transactions over several primaries
-  bool isolates = true;          // ... nor primary locks, the options of a step, and the ages of commits
-  // By node: it or one of its replicas is older, and cannot apply a command with keys of several slots.
+  // A member runs Redis or Valkey. It keeps no outcomes of forwarded writes, and takes no part in a transaction over
+  // several primaries.
+  bool has_other_server = false;
+  // By node: it or one of its replicas runs such a server, and cannot apply a command with keys of several slots.
   std::vector<bool> needs_one_slot;
   // One slot of each primary that owns some, ascending.
   std::vector<Slot> shard_slots;

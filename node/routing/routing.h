@@ -18,7 +18,7 @@ struct Query {
   bool crosses_slots = false;        // its keys lie in more than one slot
   bool multiple_keys = false;        // it has more than one distinct key
   bool writes = false;               // command flag "write"
-  bool shard_channel = false;        // SSUBSCRIBE, SUNSUBSCRIBE, SPUBLISH
+  bool shard_channel = false;        // SSUBSCRIBE, SPUBLISH
   bool asking = false;               // the connection sent ASKING, or the command has the flag "asking"
   bool readonly_connection = false;  // the connection sent READONLY
   bool migrate_command = false;      // MIGRATE: served where its slot is moving

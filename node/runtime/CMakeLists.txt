@@ -18,7 +18,8 @@ guccho_library(guccho_runtime
           worker/core/log_batch.cc worker/core/mailbox.cc worker/core/proxy_exec.cc worker/core/pubsub.cc
           worker/core/target.cc worker/core/tracking.cc worker/core/watch_table.cc worker/core/worker_state.cc
           worker/upkeep/defragment.cc worker/upkeep/expiry.cc worker/upkeep/memory_upkeep.cc worker/channels.cc
-          worker/upkeep/key_lists.cc worker/nested_turn.cc worker/node_state.cc worker/worker.cc worker/workers.cc
+          worker/upkeep/key_lists.cc worker/borrowed_turn.cc worker/nested_turn.cc worker/node_state.cc worker/worker.cc
+          worker/workers.cc
           worker/upkeep/index_memory.cc worker/upkeep/search_parts.cc worker/upkeep/searches.cc worker/node_search.cc
           worker/replica_gate.cc
           accept_thread.cc completeness.cc cluster_commands.cc data.cc diagnostics.cc exclusive.cc exec_requests.cc hand_over.cc host.cc huge_pages.cc
@@ -26,7 +27,9 @@ guccho_library(guccho_runtime
           lock_commands.cc set_aside_commands.cc shutdown.cc single_job.cc site.cc users.cc
           control/cluster_config.cc control/control.cc control/control_link.cc control/control_wait.cc
           control/control_publish.cc control/state_writer.cc state/bus_outbox.cc state/cursors.cc
-          state/shard_query.cc state/shared_settings.cc
+          state/setting_rules.cc state/shard_query.cc state/shared_settings.cc
+          sharing/setting_file.cc sharing/setting_keeper.cc
+          control/bus_keys.cc control/control_guard.cc control/control_settings.cc
           router/links/inquiries.cc router/links/message.cc router/links/route.cc router/links/router_reply.cc
           router/links/outages.cc router/links/router_upstream.cc router/links/upstreams.cc
           router/forwarding/client.cc router/forwarding/job.cc router/forwarding/lanes.cc router/forwarding/replica_reads.cc
@@ -51,6 +54,6 @@ guccho_library(guccho_runtime
           router/choice.cc router/router.cc
   DEPS guccho_acl guccho_base guccho_bus guccho_cluster guccho_commands guccho_config guccho_dataset guccho_discard
        guccho_files guccho_locks guccho_machine guccho_memory guccho_metrics guccho_migration guccho_net guccho_oplog guccho_outcomes
-       guccho_hotkeys guccho_persistence guccho_pubsub guccho_rdb guccho_search guccho_indexer
+       guccho_guard guccho_settings guccho_hotkeys guccho_persistence guccho_pubsub guccho_rdb guccho_search guccho_indexer
        guccho_replication guccho_resp guccho_routing guccho_scripting guccho_slots guccho_store guccho_timelines)
 guccho_group_under(guccho_runtime router)

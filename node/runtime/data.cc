@@ -23,7 +23,9 @@ Status DataFiles::restore() {
   const bool current =
       generation != 0 && restored->origin == persistence::Origin{state_.routes.view()->self().id, generation};
   using Outcome = cluster::DatasetLoaded::Outcome;
-  const Outcome found = current && restored->complete ? Outcome::kComplete : Outcome::kPartial;
+  // Only the process has ended, so the kernel still has each write that was not synced.
+  const bool is_same_kernel = restored->kernel != 0 && restored->kernel == state_.config()->kernel;
+  const Outcome found = current && (restored->complete || is_same_kernel) ? Outcome::kComplete : Outcome::kPartial;
   // Files that never had data must not pass for a copy of a primary's.
   const bool empty = !restored->found || (!current && restored->offset == 0 && state_.workers.key_count() == 0);
   node_.run_exclusively([&] {
@@ -48,7 +50,7 @@ void DataFiles::mark_origin(const cluster::View& view) {
   const bool serves =
       self.is_primary() && view.held.source == self.id && view.down_reason != cluster::DownReason::kLoading;
   const persistence::Origin origin{self.id, serves ? self.generation.generation.value : 0};
-  node_.persistence().aof().change_mark([&](persistence::Mark& mark) { mark.origin = origin; });
+  node_.persistence().aof().set_role(origin, self.is_replica(), view.sync_order);
 }
 
 void DataFiles::flush_and_log() {

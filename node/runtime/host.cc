@@ -109,12 +109,6 @@ Status Host::load_library(std::string_view code) {
   return {};
 }
 
-std::string Host::index_sizes() const {
-  search::IndexSizes sizes;
-  for (const auto& each : state_.workers.all()) each->searches().add_sizes(sizes);
-  return search::encode_sizes(sizes);
-}
-
 Status Host::load_index_catalog(std::string_view encoded) {
   Result<search::CatalogPtr> decoded = search::Catalog::decode(encoded);
   if (!decoded) return std::unexpected(decoded.error());
@@ -154,12 +148,16 @@ void Host::timeline_changed(const std::string& id) {
 }
 
 void Host::aof_advanced() {
-  for (auto& w : state_.workers.all()) w->output().copies_advanced();
-  node_.replication().aof_synced(node_.persistence().aof().synced());
+  state_.workers.send_released_replies();
+  const persistence::AofWriter& aof = node_.persistence().aof();
+  node_.replication().aof_synced(aof.synced());
+  // The writer calls this under its lock.
+  if (const uint64_t order = aof.done_sync_order(); std::exchange(told_sync_order_, order) != order)
+    tell_core(cluster::LogSynced{order});
 }
 
 void Host::members_advanced() {
-  for (auto& w : state_.workers.all()) w->output().copies_advanced();
+  state_.workers.send_released_replies();
 }
 
 // After the longest wait, the stream goes on up to the ceiling: its own deletions may be what frees memory.

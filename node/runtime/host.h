@@ -35,7 +35,7 @@ class Host final : public migration::Host, public replication::Host, public pers
   std::shared_ptr<const cluster::View> view() const override { return state_.view(); }
   NodeId my_id() const override { return state_.routes.view()->self().id; }
   bool paused(UnixMillis now, bool writes) const override { return state_.pauses.holds(now, writes); }
-  bool paused_for_failover(UnixMillis now) const override { return state_.pauses.is_for_failover(now); }
+  bool paused_for_failover() const override { return state_.pauses.is_for_failover(); }
   bool fenced() const override { return state_.fence.is_up(); }
   bool loading() const override { return state_.loading(); }
   void set_loading(bool loading) override { state_.set_loading(loading); }
@@ -90,7 +90,6 @@ class Host final : public migration::Host, public replication::Host, public pers
   std::string checkpoints() const override;
   search::CatalogPtr catalog() const override { return state_.search.catalog(); }
   std::string index_catalog() const override { return catalog()->encoded(); }
-  std::string index_sizes() const override;
   Status load_index_catalog(std::string_view encoded) override;
   void update_checkpoints(std::string_view notes) override;
   void timeline_changed(const std::string& id) override;
@@ -110,6 +109,7 @@ class Host final : public migration::Host, public replication::Host, public pers
   Node& node_;
   NodeState& state_;
   dataset::SnapshotQueue snapshots_{*this};
+  uint64_t told_sync_order_ = 0;
 };
 
 }  // namespace guccho::runtime

@@ -5,6 +5,7 @@
 #include "node/base/clock.h"
 #include "node/commands/context.h"
 #include "node/runtime/replica_commands.h"
+#include "node/runtime/state/setting_rules.h"
 #include "node/runtime/worker/node_state.h"
 
 namespace guccho::runtime {
@@ -22,11 +23,18 @@ std::vector<uint64_t> ReplicaCommands::used_locks() {
 }
 
 std::vector<std::string> ReplicaCommands::shared_settings() {
-  return words_of(state_.shared_settings.in_effect(*state_.config(), *state_.users.current()));
+  std::vector<std::string> words;
+  state_.shared_settings.read([&](const settings::Table& table) {
+    table.for_each_after(0, [&](settings::Sequence /*sequence*/, const settings::Setting& setting) {
+      append_words(words, setting);
+      return true;
+    });
+  });
+  return words;
 }
 
 void ReplicaCommands::note_shared_settings(std::span<const std::string_view> words) {
-  for (const SharedSetting& setting : settings_in(words)) state_.shared_settings.merge(setting);
+  state_.shared_settings.change([&](settings::Table& table) { merge_words(table, words); });
 }
 
 void ReplicaCommands::list_doubtful_transactions(commands::Context& context) {

@@ -13,6 +13,7 @@
 #include "node/net/stream.h"
 #include "node/net/tls.h"
 #include "node/replication/replication.h"
+#include "node/runtime/control/bus_keys.h"
 #include "node/runtime/control/control.h"
 #include "node/runtime/node.h"
 
@@ -62,6 +63,9 @@ void measure_cluster(const cluster::View& view, metrics::ClusterPart& out) {
   out.voters_rule = view.electorate.rule();
   out.is_voter = view.electorate.is_voter;
   out.shard_waits = view.shard_waits;
+  out.acknowledge_mode = view.acknowledges_replica ? "replica" : "primary";
+  out.acknowledge_fallback = view.acknowledge_fallback;
+  out.syncs_replies = view.sync_order != 0;
   if (view.members) {
     if (view.self().is_primary()) out.acknowledge_copies = 1 + view.members->size();
     out.acknowledge_member = std::ranges::count(*view.members, view.self().id) != 0;
@@ -234,7 +238,14 @@ metrics::Snapshot Diagnostics::measure() const {
            .user_main_thread = micros(thread.ru_utime)};
 
   s.incomplete = node_.completeness().reasons();
-  measure_cluster(*state_.view(), s.cluster);
+  const auto view = state_.view();
+  s.standalone = view->lone && !state_.config()->cluster_enabled;
+  // A plain server serves all slots even while it is empty, so no alert should see a cluster that is down.
+  measure_cluster(s.standalone ? *state_.routes.current().first->view : *view, s.cluster);
+  const BusProtection protection = bus_protection(state_);
+  s.cluster.bus_protection = protection.name;
+  s.cluster.members_without_proof = protection.members_without_proof;
+  s.cluster.members_with_other_settings = state_.shared_settings.differing_members().size();
   s.cluster.state_not_saved = node_.control().disk_failed();
   const int64_t head = state_.log.head();
   s.cluster.unacknowledged_bytes = static_cast<uint64_t>(head - std::clamp<int64_t>(state_.member_gate.released(), 0, head));

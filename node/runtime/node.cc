@@ -39,6 +39,7 @@ Status Node::start() {
     if (Status s = settings_.reload_tls(); !s) return s;
   }
   if (Status s = users_.load_users(); !s) return s;
+  if (Status s = setting_keeper_.load(); !s) return s;
   if (!options_.site_file.empty()) {
     if (Status s = enter_site(data_dir_, *config, options_.site_file); !s) return s;
   }
@@ -67,6 +68,7 @@ Status Node::start() {
 }
 
 void Node::accept_clients() {
+  control_->wait_for_settings();
   run_exclusively([this] { ports_.start(); });
 }
 
@@ -125,6 +127,7 @@ void Node::stop_threads() {
   state_.shutdown.end(ShutdownState::Phase::kStopping);
   state_.workers.wake_all();
   for (auto& w : state_.workers.all()) w->join();
+  setting_keeper_.stop();
   if (replication_) replication_->stop();  // sends what the workers wrote
   persistence_.aof().stop();
   state_.huge_pages.stop();

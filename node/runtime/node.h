@@ -22,6 +22,7 @@
 #include "node/runtime/sessions.h"
 #include "node/runtime/set_aside_commands.h"
 #include "node/runtime/settings.h"
+#include "node/runtime/sharing/setting_keeper.h"
 #include "node/runtime/shutdown.h"
 #include "node/runtime/users.h"
 #include "node/runtime/worker/worker.h"
@@ -56,6 +57,7 @@ class Node final : public WorkerHost, private commands::SystemHost {
   // Locks the data directory, loads the cluster state, opens all ports. The error is one line: what, where, what to do.
   Status start();
   // Until this call, clients wait in the ports' backlogs. So a reply shows that the other services are open too.
+  // It first waits a moment for the settings and users that this node has missed.
   void accept_clients();
   // Returns when the node has stopped.
   void run();
@@ -74,6 +76,7 @@ class Node final : public WorkerHost, private commands::SystemHost {
   HandOver& hand_over() { return hand_over_; }
   Settings& settings() { return settings_; }
   Users& users() { return users_; }
+  SettingKeeper& setting_keeper() { return setting_keeper_; }
   Sessions& sessions() { return sessions_; }
   Completeness& completeness() { return completeness_; }
   Diagnostics& diagnostics() { return diagnostics_; }
@@ -133,6 +136,7 @@ class Node final : public WorkerHost, private commands::SystemHost {
   HandOver hand_over_{*this, state_};
   Settings settings_{*this, state_};
   Users users_{*this, state_};
+  SettingKeeper setting_keeper_{*this, state_};
   Sessions sessions_{*this, state_};
   Completeness completeness_{*this};
   Diagnostics diagnostics_{*this, state_};

@@ -110,8 +110,12 @@ void ReplicaCommands::wait_for_replicas(commands::Acknowledged what, int64_t rep
   Connection& c = *home.find_connection(reply_to.client_id);
   const int64_t head = state_.log.head();
   c.wrote |= c.of_router;  // its client wrote on another connection
-  c.note_logged(head);
+  c.note_logged(head, state_.term());
   c.routed.wrote_here = false;
+  c.has_waited = true;
+  if (c.written_in_term.value_or(state_.term()) != state_.term())
+    return state_.workers.complete(reply_to,
+                                   what == commands::Acknowledged::kApplied ? ":0\r\n" : "*2\r\n:0\r\n:0\r\n");
   // A replica without an append-only file is at 0 there. A full sync may have set the log back.
   const int64_t least = what == commands::Acknowledged::kApplied ? 0 : 1;
   if (what == commands::Acknowledged::kInFileHereToo) node_.persistence().aof().request_sync();

@@ -3,15 +3,19 @@
 
 #include <algorithm>
 
+#include "node/base/clock.h"
 #include "node/base/encoding.h"
 #include "node/base/log.h"
+#include "node/commands/permission.h"
 #include "node/config/directives.h"
 #include "node/config/edit.h"
 #include "node/machine/machine.h"
 #include "node/replication/replication.h"
+#include "node/runtime/control/bus_keys.h"
 #include "node/runtime/control/cluster_config.h"
 #include "node/runtime/control/control.h"
 #include "node/runtime/node.h"
+#include "node/runtime/state/setting_rules.h"
 
 namespace guccho::runtime {
 namespace {
@@ -22,6 +26,11 @@ config::Config base_of(const Node& node) {
   if (base.maxmemory != node.options().defaults.maxmemory) return base;
   if (const uint64_t now = machine::defaults_of_this_machine().maxmemory; now != 0) base.maxmemory = now;
   return base;
+}
+
+// A node that started alone may enable the cluster at any time, and disable it again until it has slots or peers.
+bool may_set_cluster_enabled(const NodeState& state, bool value) {
+  return state.may_be_lone && (value || state.view()->lone);
 }
 
 }  // namespace
@@ -72,6 +81,7 @@ Status Settings::take_live_settings(const config::LiveSettings& settings, bool o
   if (Status s = node_.ports().reopen(*old, *fresh); !s) return s;
   put_in_force(fresh, *contexts);
   node_.users().replace(std::move(*users));
+  node_.setting_keeper().note_live_settings();
   if (settings.refuses_plaintext && !old->live->refuses_plaintext) close_plain_clients();
   log::notice("Live settings {} are in force", config::digest_of(settings));
   return {};
@@ -86,12 +96,60 @@ void Settings::close_plain_clients() {
   });
 }
 
+Status Settings::check_setting(const commands::Context& context) {
+  if (!context.config.live) return {};
+  const auto users = state_.users.current();
+  const Result<SettingChange> change = try_change(context.spec, context.args, context.config, *users);
+  return change ? check_owners(*change, context.config, *users, context.caller.router) : Status();
+}
+
+void Settings::share_setting(const commands::Context& context) {
+  node_.setting_keeper().share(settings_of_command(context.spec, context.args));
+}
+
+Status Settings::renew_bus_secret() {
+  if (!uses_bus_secret(*state_.config()))
+    return fail(
+        "ERR The operator manages the nodes' password. Annotate the RedisCluster with guccho.io/rotate-authority");
+  if (!bus_secret(state_)) return fail("ERR The bus has no secret. See bus_protection in INFO guccho");
+  state_.shared_settings.change(
+      [](settings::Table& table) { table.set(std::string(settings::kBusSecret), net::make_secret(), wall_now()); });
+  return {};
+}
+
 Status Settings::config_set(std::span<const std::pair<std::string, std::string>> pairs) {
+  if (Status changed = change(pairs); !changed) return changed;
+  for (const auto& [name, value] : pairs) node_.setting_keeper().note_local_change(settings_of_directive(name));
+  return {};
+}
+
+Status Settings::change_before_start(std::span<const std::pair<std::string, std::string>> pairs) {
+  const std::vector<std::pair<std::string_view, std::string_view>> views(pairs.begin(), pairs.end());
+  const auto old = state_.config();
+  Result<config::Config> changed = config::set(*old, views, false);
+  if (!changed) return fail(changed.error().text);
+  if (changed->maxclients > old->maxclients) changed->maxclients = machine::make_room_for_clients(changed->maxclients);
+  if (changed->requirepass != old->requirepass) {
+    acl::Users users = *state_.users.current();
+    users.set_default_password(commands::acl_rules(*changed), changed->requirepass);
+    state_.users.replace(std::move(users));
+  }
+  publish(std::make_shared<const config::Config>(std::move(*changed)));
+  return {};
+}
+
+Status Settings::change(std::span<const std::pair<std::string, std::string>> pairs) {
   std::vector<std::pair<std::string_view, std::string_view>> views(pairs.begin(), pairs.end());
   const auto old = state_.config();
   Result<config::Config> changed = config::set(*old, views, false);
   if (!changed) return fail(changed.error().text);
   auto fresh = std::make_shared<const config::Config>(std::move(*changed));
+  for (const auto& [name, value] : pairs) {
+    if (config::find_directive(name)->name == "cluster-enabled" &&
+        !may_set_cluster_enabled(state_, fresh->cluster_enabled)) {
+      return fail(config::set_failed(name, "can't set immutable config"));
+    }
+  }
   if (Status s = check_change(*old, *fresh); !s) return s;
   std::shared_ptr<const net::TlsContexts> contexts = state_.tls();
   if (net::wants_tls(*fresh) || fresh->live) {
@@ -110,25 +168,29 @@ Status Settings::config_set(std::span<const std::pair<std::string, std::string>>
   return {};
 }
 
+void Settings::publish(const std::shared_ptr<const config::Config>& config) {
+  if (config->loglevel != state_.config()->loglevel) log::set_level(static_cast<log::Level>(config->loglevel));
+  log::set_format(static_cast<log::Format>(config->log_format),
+                  static_cast<log::TimeFormat>(config->log_timestamp_format));
+  state_.set_config(config);
+  for (auto& w : state_.workers.all()) w->set_config(config);
+}
+
 // The exclusive section parks only the workers, and other threads read the configuration at any time. So this function
 // publishes the certificates before the configuration that needs them, and tells other threads only after both.
 void Settings::put_in_force(const std::shared_ptr<const config::Config>& config,
                             const std::shared_ptr<const net::TlsContexts>& contexts) {
   const auto old = state_.config();
   state_.set_tls(contexts);
-  state_.set_config(config);
+  publish(config);
   if (config->requirepass != old->requirepass) node_.users().set_requirepass(*config);
-  for (auto& w : state_.workers.all()) w->set_config(config);
   node_.persistence().reconfigure(*old, *config);
   if (old->appendonly && !config->appendonly) {
     node_.replication().aof_ended();
     state_.host.tell_core(cluster::FilesEnded{});
   }
-  if (config->loglevel != old->loglevel) log::set_level(static_cast<log::Level>(config->loglevel));
-  log::set_format(static_cast<log::Format>(config->log_format),
-                  static_cast<log::TimeFormat>(config->log_timestamp_format));
-  cluster::Config fresh = cluster_config_of(*config, node_.bus_port());
-  if (fresh != cluster_config_of(*old, node_.bus_port()))
+  cluster::Config fresh = cluster_config_of(*config, node_.bus_port(), state_.may_be_lone);
+  if (fresh != cluster_config_of(*old, node_.bus_port(), state_.may_be_lone))
     node_.control().post(cluster::ConfigChanged{std::move(fresh)});
 }
 
@@ -141,7 +203,10 @@ config::Config Settings::shown_config() const {
 Status Settings::config_rewrite() {
   if (node_.options().config_file.empty()) return fail("ERR The server is running without a config file");
   Result<std::string> old = node_.data_dir().read(node_.options().config_file);
-  if (old) old = text_of_file(*old);
+  if (old) {
+    old = text_of_file(*old);
+    if (!old) old = fail(node_.options().config_file + ": " + old.error().text);
+  }
   // A file that cannot be read must not be replaced, since its content would be lost.
   if (!old && node_.data_dir().exists(node_.options().config_file)) {
     log::warning("CONFIG REWRITE failed: {}", old.error().text);
@@ -152,14 +217,17 @@ Status Settings::config_rewrite() {
   const std::vector<std::string> users =
       config->aclfile.empty() ? node_.users().config_lines() : std::vector<std::string>();
   // The file must not keep a value after the live settings have dropped it.
-  const Result<config::Config> own =
+  Result<config::Config> own =
       config->live ? config::with_changed_settings(node_.options().base, shown_config(), {}) : shown_config();
   if (!own) return fail("ERR Rewriting config file: " + own.error().text);
+  // With that directive in its file, a lone node would wait for slots after a restart, and serve none of its keys.
+  if (state_.view()->lone) own->cluster_enabled = false;
   const std::string text = config::rewrite(old ? *old : std::string(), *own, node_.options().defaults, users);
   if (Status s = node_.data_dir().replace(node_.options().config_file, text); !s) {
     log::warning("CONFIG REWRITE failed: {}", s.error().text);
     return fail("ERR Rewriting config file: " + s.error().text);
   }
+  node_.setting_keeper().note_written(true, config->aclfile.empty());
   log::notice("CONFIG REWRITE executed with success.");
   return {};
 }

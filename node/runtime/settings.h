@@ -24,6 +24,12 @@ class Settings final : public commands::ConfigHost {
   Status config_set(std::span<const std::pair<std::string, std::string>> pairs) override;
   Status config_rewrite() override;
   std::vector<std::pair<std::string, std::string>> config_get(std::span<const std::string_view> patterns) override;
+  Status check_setting(const commands::Context& context) override;
+  void share_setting(const commands::Context& context) override;
+  Status renew_bus_secret() override;
+  // These two are config_set() for a setting that the table of shared settings has already.
+  Status change(std::span<const std::pair<std::string, std::string>> pairs);
+  Status change_before_start(std::span<const std::pair<std::string, std::string>> pairs);
   // Reads the files of the tls-* directives.
   Status reload_tls();
   // Inside the exclusive section: all of them or none. With `only_check` nothing changes.
@@ -32,6 +38,7 @@ class Settings final : public commands::ConfigHost {
  private:
   Status check_change(const config::Config& old, const config::Config& fresh) const;
   void close_plain_clients();
+  void publish(const std::shared_ptr<const config::Config>& config);
   void put_in_force(const std::shared_ptr<const config::Config>& config,
                     const std::shared_ptr<const net::TlsContexts>& contexts);
   // The configuration as CONFIG GET and CONFIG REWRITE show it.

@@ -141,8 +141,7 @@ void Shutdown::prepare_to_stop() {
   wait_for_lagging_replicas(std::max(deadline, monotonic_now() + std::min(timeout, kLeastWait)));
 }
 
-// The files would keep open transactions too. But other shards would wait for this one, and release 0.2.0 skips the
-// records.
+// The files would keep open transactions too. But other shards would wait for this one.
 void Shutdown::settle_transactions() {
   constexpr Millis kLongestWait{2000};
   const auto is_open = [this] {

@@ -70,6 +70,8 @@ Status Users::load_users(Session& asking) {
   if (!users) return fail(users.error().text);
   const auto old = state_.users.current();
   state_.users.replace(std::move(*users));
+  note_changes_since(*old);
+  node_.setting_keeper().note_written(false, true);
   update_sessions(&asking, old.get());
   return {};
 }
@@ -80,6 +82,7 @@ Status Users::save_users() {
   for (const std::string& line : state_.users.current()->lines()) text += line + "\n";
   Status saved = node_.data_dir().replace(config->aclfile, text);
   if (!saved) log::warning("ACL SAVE failed: '{}': {}", config->aclfile, saved.error().text);
+  if (saved) node_.setting_keeper().note_written(false, true);
   return saved;
 }
 
@@ -115,8 +118,18 @@ void Users::replace(acl::Users users) {
 }
 
 void Users::set_users(acl::Users users, Session& asking) {
+  const auto old = state_.users.current();
   state_.users.replace(std::move(users));
+  note_changes_since(*old);
   update_sessions(&asking, nullptr);
+}
+
+void Users::note_changes_since(const acl::Users& old) {
+  const auto now = state_.users.current();
+  std::vector<std::string> names = now->replaced_since(old);
+  std::ranges::move(old.replaced_since(*now), std::back_inserter(names));  // the new users
+  for (std::string& name : names) name = settings::name_of_user(name);
+  node_.setting_keeper().note_local_change(names);
 }
 
 void Users::update_sessions(Session* asking, const acl::Users* closes_changed_since) {

@@ -41,6 +41,7 @@ class Users final : public commands::UsersHost {
   Result<acl::Users> read_aclfile(const config::Config& config) const;
   // Inside the exclusive section: connections follow the users that are in force.
   void update_sessions(commands::Session* asking, const acl::Users* closes_changed_since);
+  void note_changes_since(const acl::Users& old);
   void rebind_blocked(const commands::Session& session);
 
   Node& node_;

@@ -1,6 +1,7 @@
 // cjson.decode. The text ends at its first zero byte, and every Lua string has one behind it. Unless a setting forbids
 // it, a number is anything that strtod reads, such as 0x10, +1, inf or nan.
 #include <strings.h>
+#include <utf8proc.h>
 
 #include <charconv>
 #include <cstdint>
@@ -52,10 +53,9 @@ std::optional<uint32_t> escaped_unit(const char* text) {
 }
 
 void append_utf8(TextBuilder& out, uint32_t code) {
-  if (code < 0x80) return out.append(static_cast<char>(code));
-  const int followers = code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-  out.append(static_cast<char>(0xff80U >> followers | code >> (6 * followers)));
-  for (int i = followers - 1; i >= 0; --i) out.append(static_cast<char>(0x80 | (code >> (6 * i) & 0x3f)));
+  utf8proc_uint8_t bytes[4];
+  const auto size = utf8proc_encode_char(static_cast<utf8proc_int32_t>(code), bytes);
+  out.append({reinterpret_cast<const char*>(bytes), static_cast<size_t>(size)});
 }
 
 class JsonDecoder {

@@ -1,10 +1,11 @@
-guccho_library(guccho_time_argument COLD SOURCES time_argument.cc DEPS guccho_base)
+guccho_library(guccho_time_argument COLD SOURCES time_argument.cc DEPS guccho_base absl::time)
 # The operator's program and the guccho command. Both need the nodes' gRPC client.
 if(NOT GUCCHO_WITH_GRPC)
   return()
 endif()
 find_package(CLI11 REQUIRED)
 find_package(nlohmann_json REQUIRED)
+find_library(UTF8PROC_LIBRARY utf8proc REQUIRED)
 guccho_library(guccho_operator_app COLD
   SOURCES
     commands.cc down.cc look.cc last_backup.cc options.cc run.cc screen.cc state_path.cc
@@ -13,7 +14,7 @@ guccho_library(guccho_operator_app COLD
     archiver_process.cc local_archive.cc plugin_backups.cc plugin_job.cc plugin_options.cc
     local_metrics.cc metrics_table.cc operator_metrics.cc top_screen.cc
   DEPS guccho_operator_engine guccho_operator_plan guccho_operator_local guccho_kubernetes_objects guccho_operator_nodes
-       guccho_prometheus guccho_time_argument CLI11::CLI11 nlohmann_json::nlohmann_json)
+       guccho_prometheus guccho_time_argument CLI11::CLI11 nlohmann_json::nlohmann_json ${UTF8PROC_LIBRARY})
 # The guccho command does not link this part, so a cluster on one machine needs no client of the Kubernetes API.
 guccho_library(guccho_operator_in_cluster COLD
   SOURCES in_cluster.cc

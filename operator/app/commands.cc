@@ -23,7 +23,6 @@
 #include "operator/engine/settings_keeper.h"
 #include "operator/model/parse.h"
 #include "operator/model/print.h"
-#include "operator/model/releases.h"
 #include "operator/model/render.h"
 #include "operator/plan/capacity.h"
 #include "operator/plan/wording.h"
@@ -100,7 +99,7 @@ std::set<std::string> changed_live_directives(const RedisCluster& present, const
   std::ranges::set_symmetric_difference(present.spec.config, wanted.config, std::back_inserter(changed));
   std::set<std::string> names;
   for (const auto& [name, value] : changed) {
-    if (has_live_settings(present) && !needs_restart(name)) names.insert(name);
+    if (!needs_restart(name)) names.insert(name);
   }
   return names;
 }
@@ -176,14 +175,16 @@ int run(const PlanCommand& command) {
     if (!seen) return complain(seen.error().text);
     return seen->shut_down ? say_that_it_is_down(seen->cluster) : print_plan(seen->observed, seen->cluster);
   }
-  const auto read = read_local_resource(command.file);
+  auto read = read_local_resource(command.file);
   if (!read) return complain(read.error().text, kBadUsage);
   const RedisCluster* wanted = &read->cluster;
   if (auto meant = check_name(command.where, wanted->key.name); !meant) return complain(meant.error().text);
   const Where where{.state = command.where.state, .name = wanted->key.name};
+  read->choose_persistence_mode(nullptr);
   if (!find_state(where)) return print_plan({.world = {.complete = true, .at = wall_clock()}}, *wanted);
   auto seen = see(where);
   if (!seen) return complain(seen.error().text);
+  read->choose_persistence_mode(&seen->cluster);
   if (wanted->key != seen->cluster.key) return complain(fmt::format("{} is {}", command.file, wanted->key.str()));
   if (seen->shut_down) return say_that_it_is_down(seen->cluster);
   const std::set<std::string> live = changed_live_directives(seen->cluster, wanted->spec);

@@ -91,7 +91,8 @@ int run(const InCluster& options) {
       {.allow_pod_template = options.allow_pod_template,
        .own_namespace = environment("POD_NAMESPACE"),
        .lease = lease.str(),
-       .transfer_news = [&](const RedisCluster& each) { return transfers.news_of(each); }});
+       .transfer_news = [&](const RedisCluster& each) { return transfers.news_of(each); },
+       .admit_to_transfers = [&](const RedisCluster& each) { transfers.admit(each); }});
 
   using guccho::metrics::HttpPages;
   using guccho::metrics::Page;

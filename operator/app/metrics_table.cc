@@ -20,7 +20,8 @@ Samples unlabelled(int value) {
 Samples backup_time(const ClusterFigures& cluster, std::optional<UnixMillis> BackupStatus::* field) {
   if (!cluster.status || !cluster.status->transfers.backup) return {};
   const std::optional<UnixMillis> time = *cluster.status->transfers.backup.*field;
-  return time ? Samples{{{}, std::chrono::duration<double>(time->time_since_epoch()).count()}} : Samples();
+  if (!time) return {};
+  return {{{}, std::chrono::duration<double>(time->time_since_epoch()).count()}};
 }
 
 Samples gap_end_time(const ClusterFigures& cluster) {
@@ -128,7 +129,8 @@ Samples failing_backups(const ClusterFigures& cluster) {
     if (store_fails || archive->phase == ArchiveStatus::Phase::kBehind)
       samples.push_back({{"archive", store_fails ? "StoreFails" : "Behind"}, 1});
   }
-  return samples.empty() ? Samples{{{"", ""}, 0}} : samples;
+  if (samples.empty()) samples.push_back({{"", ""}, 0});
+  return samples;
 }
 
 }  // namespace

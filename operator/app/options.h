@@ -126,6 +126,7 @@ struct Transfer {
   bool shift_ttl = false;
   bool all = false;
   bool wrong_checksum_ok = false;
+  uint64_t replay_mebibytes = 0;
   bool apply = false;
   bool list = false;
   std::vector<std::string> files;

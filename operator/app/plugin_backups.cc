@@ -14,7 +14,6 @@
 #include "operator/backend/kubernetes/metadata.h"
 #include "operator/backend/kubernetes/transfers/backup_rules.h"
 #include "operator/backend/kubernetes/transfers/jobs.h"
-#include "operator/model/releases.h"
 #include "operator/model/rules.h"
 
 namespace guccho::ops::app {
@@ -137,9 +136,6 @@ int run_with_store(const Kubectl& kubectl, const RedisCluster& cluster, const Pl
     return attend_job(kubectl, kubernetes::store_job(cluster, *store, *origin, command.store_verb.c_str(),
                                                      command.job_flags, *options));
   }
-  if (kubernetes::job_image(cluster, *options).is_old)
-    return complain(
-        "an image before 0.3.0 cannot restore into a cluster that serves: raise spec.version, or set spec.jobs.image");
   if (command.verb == Plugin::Verb::kRewind)
     return rewind_cluster(kubectl, cluster, *store, *origin, command, *options);
   return attend_job(kubectl, kubernetes::key_restore_job(cluster, *store, *origin, command.job_flags, *options));
@@ -148,10 +144,6 @@ int run_with_store(const Kubectl& kubectl, const RedisCluster& cluster, const Pl
 int run_recovery(const Kubectl& kubectl, const RedisCluster& cluster, const Plugin& command) {
   const Result<kubernetes::JobOptions> options = options_of_jobs(kubectl, cluster);
   if (!options) return complain(options.error().text);
-  const auto release = version_numbers(cluster.status.version);
-  if (release && release < version_numbers("0.5.0"))
-    return complain(
-        "nodes before 0.5.0 do not hand their files out, so raise spec.version first. Volumes keep the files");
   return attend_job(kubectl, kubernetes::recovery_job(cluster, command.job_flags, *options));
 }
 

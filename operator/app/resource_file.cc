@@ -72,10 +72,15 @@ Result<LocalResources> local_resource_of(const std::string& text, const std::fil
   }
   auto store = store_flags_of(*cluster, text, directory);
   if (!store) return std::unexpected(store.error());
-  return LocalResources{std::move(*cluster), std::move(*users), std::move(*store)};
+  return LocalResources{std::move(*cluster), std::move(*users), std::move(*store), names_persistence_mode(text)};
 }
 
 }  // namespace
+
+void LocalResources::choose_persistence_mode(const RedisCluster* present) {
+  if (names_persistence_mode) return;
+  cluster.spec.persistence.mode = present != nullptr ? present->spec.persistence.mode : PersistenceMode::kLog;
+}
 
 Result<LocalResources> read_local_resource(const std::string& file) {
   const bool piped = file == "-";

@@ -82,7 +82,8 @@ Result<TransferResult> do_restore(const Transfer& command, TransferParts& parts,
                            .checks_sums = !command.wrong_checksum_ok,
                            .time = parts.time,
                            .identity = parts.identity,
-                           .shifts_ttl = command.shift_ttl};
+                           .shifts_ttl = command.shift_ttl,
+                           .replay_memory = command.replay_mebibytes << 20};
   if (parts.merge.selection.is_given()) {
     const Result<RestoredSelection> some = restore_selected(*parts.store, *parts.cluster, order, parts.merge, run);
     if (!some) return error_of(some);

@@ -5,8 +5,8 @@
 
 #include "node/supervise/identity.h"
 #include "operator/model/conditions.h"
+#include "operator/model/fields.h"
 #include "operator/model/print.h"
-#include "operator/model/transfers_json.h"
 
 namespace guccho::ops::app {
 
@@ -31,6 +31,8 @@ ordered_json node_json(const Row& row) {
           {"port", row.endpoints.port},
           {"busPort", row.endpoints.bus_port},
           {"routerPort", row.endpoints.router_port},
+          {"readerPort", row.endpoints.reader_port},
+          {"sentinelPort", row.endpoints.sentinel_port},
           {"metricsPort", row.endpoints.metrics_port},
           {"incarnation", or_null(row.incarnation.value)},
           {"pid", process ? ordered_json(process->pid) : ordered_json(nullptr)}};

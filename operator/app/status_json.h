@@ -11,7 +11,8 @@ namespace guccho::ops::app {
 
 // {"name", "phase", "ready", "generation", "observedGeneration", "conditions": {type: {status, reason, message}},
 //  "nodes": [{"node", "id", "role", "slots", "keys", "inSync", "state", "host", "port", "busPort", "routerPort",
-//  "incarnation", "pid"}]}; what is unknown is null. After `guccho down`, the phase is "Down".
+//  "readerPort", "sentinelPort", "metricsPort", "incarnation", "pid"}]}; what is unknown is null, and a port that is off
+//  is 0. After `guccho down`, the phase is "Down".
 std::string status_json(const RedisCluster& cluster, const std::vector<Row>& rows, bool shut_down);
 
 }  // namespace guccho::ops::app

@@ -84,6 +84,8 @@ std::string address_text(const Endpoints& endpoints) {
   if (endpoints.port == 0) return "";
   std::string text = fmt::format("{}:{}", endpoints.host, endpoints.port);
   if (endpoints.router_port != 0) text += fmt::format(", router {}", endpoints.router_port);
+  if (endpoints.reader_port != 0) text += fmt::format(", reader {}", endpoints.reader_port);
+  if (endpoints.sentinel_port != 0) text += fmt::format(", sentinel {}", endpoints.sentinel_port);
   if (endpoints.metrics_port != 0) text += fmt::format(", metrics {}", endpoints.metrics_port);
   return text;
 }

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
+#include <utf8proc.h>
 
 #include <algorithm>
 
@@ -15,14 +16,16 @@ namespace {
 constexpr size_t kFewestColumns = 20;  // leaves room for text behind the indentation
 constexpr std::string_view kFoldIndent = "    ";
 
-// How many bytes of the text fit. A character of three or four bytes may be a wide one, so it counts as two columns.
+// How many bytes of the text fit. A terminal shows a byte that is not UTF-8 in one column.
 size_t fitting_bytes(std::string_view text, size_t columns) {
   size_t used = 0;
-  for (size_t at = 0; at < text.size(); ++at) {
-    const auto byte = static_cast<unsigned char>(text[at]);
-    if ((byte & 0xc0) == 0x80) continue;
-    used += byte >= 0xe0 ? 2 : 1;
+  for (size_t at = 0; at < text.size();) {
+    utf8proc_int32_t character = 0;
+    const utf8proc_ssize_t length = utf8proc_iterate(reinterpret_cast<const utf8proc_uint8_t*>(text.data() + at),
+                                                     static_cast<utf8proc_ssize_t>(text.size() - at), &character);
+    used += length > 0 ? static_cast<size_t>(utf8proc_charwidth(character)) : 1;
     if (used > columns) return at;
+    at += length > 0 ? static_cast<size_t>(length) : 1;
   }
   return text.size();
 }

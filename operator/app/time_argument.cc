@@ -1,8 +1,10 @@
 // The time of day is found first, and the words around it are the date.
 #include "operator/app/time_argument.h"
 
+#include <absl/time/time.h>
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <ctime>
 #include <map>
 #include <optional>
@@ -14,12 +16,7 @@ namespace {
 
 using std::chrono::seconds;
 
-// Of digits such as ".25".
-Millis fraction_of(const std::string& text) {
-  return Millis(text.empty() ? 0 : std::stoi((text.substr(1) + "000").substr(0, 3)));
-}
-
-// As "1H30M" or "10 MINUTES".
+// As "1H30M" or "10 MINUTES". absl::ParseDuration knows neither words nor days.
 std::optional<Millis> read_duration(std::string text) {
   static const std::regex kPart(R"(^ ?(\d{1,6}) ?(SECONDS?|SECS?|S|MINUTES?|MINS?|M|HOURS?|H|DAYS?|D|WEEKS?|W))");
   static const std::map<char, int64_t> kSeconds = {{'S', 1}, {'M', 60}, {'H', 3600}, {'D', 86'400}, {'W', 604'800}};
@@ -40,63 +37,63 @@ std::optional<UnixMillis> read_relative(const std::string& text, UnixMillis now)
 
 // Eight or fourteen digits are more likely a date without its separators.
 std::optional<UnixMillis> read_epoch(const std::string& text) {
-  static const std::regex kEpoch(R"(@?(\d{10})([.,]\d+)?|(\d{13}))");
+  static const std::regex kEpoch(R"(@?(\d{10}(?:\.\d+)?)|(\d{13}))");
   std::smatch parts;
-  if (!std::regex_match(text, parts, kEpoch)) return std::nullopt;
-  return UnixMillis(parts[3].matched ? Millis(std::stoll(parts[3]))
-                                     : seconds(std::stoll(parts[1])) + fraction_of(parts[2]));
+  absl::Duration since;
+  if (!std::regex_match(text, parts, kEpoch) ||
+      !absl::ParseDuration(parts[1].matched ? parts.str(1) + "s" : text + "ms", &since)) {
+    return std::nullopt;
+  }
+  return UnixMillis(absl::ToChronoMilliseconds(since));
 }
 
-std::optional<std::tm> read_date(const std::string& text) {
-  for (const char* format : {"%Y-%m-%dT ", "%Y-%m-%d ", "%a %b %d %Y ", "%a %d %b %Y ", "%a, %d %b %Y "}) {
-    std::tm parts{};
-    const char* rest = ::strptime(text.c_str(), format, &parts);
-    const auto date = std::chrono::year(parts.tm_year + 1900) / (parts.tm_mon + 1) / parts.tm_mday;
-    if (rest != nullptr && *rest == '\0' && date.ok() && parts.tm_year > 70) return parts;
+// The text is a date, a time of day and an offset, in this order.
+std::optional<absl::Time> read_with_offset(const std::string& text) {
+  for (const char* date : {"%E4Y-%m-%dT", "%E4Y-%m-%d", "%a %b %d %E4Y", "%a %d %b %E4Y", "%a. %d %b %E4Y"}) {
+    for (const char* time_of_day : {"%H:%M:%E*S", "%I:%M:%E*S %p"}) {
+      if (absl::Time time; absl::ParseTime(fmt::format("{} {} %Ez", date, time_of_day), text, &time, nullptr))
+        return time;
+    }
   }
   return std::nullopt;
 }
 
-// `zone` may be empty. When daylight saving time ends, a local time occurs twice.
-Result<seconds> in_local_zone(const std::tm& parts, const std::string& zone) {
-  std::set<std::time_t> times;
+// `zone` may be empty. When daylight saving time ends, a local time occurs twice. The C library decides, since
+// absl::LocalTimeZone() silently takes UTC for a TZ such as JST-9.
+Result<seconds> local_offset(const std::tm& parts, const std::string& zone) {
+  std::set<seconds> offsets;
   for (const int is_summer : {0, 1}) {
     std::tm found = parts;
     found.tm_isdst = is_summer;
-    const std::time_t time = std::mktime(&found);
+    std::mktime(&found);
     if (found.tm_hour == parts.tm_hour && found.tm_min == parts.tm_min && (zone.empty() || zone == found.tm_zone))
-      times.insert(time);
+      offsets.emplace(found.tm_gmtoff);
   }
-  if (times.size() == 1) return seconds(*times.begin());
-  if (!times.empty()) return fail("occurs twice in this machine's time zone, so add an offset such as +02:00");
+  if (offsets.size() == 1) return *offsets.begin();
+  if (!offsets.empty()) return fail("occurs twice in this machine's time zone, so add an offset such as +02:00");
   if (zone.empty()) return fail("does not occur in this machine's time zone");
   return fail(fmt::format("has the zone {}, which is not this machine's, so write an offset such as +02:00", zone));
 }
 
-Result<seconds> in_zone(std::tm parts, const std::string& zone) {
-  if (zone == "Z" || zone == "UTC" || zone == "GMT") return seconds(::timegm(&parts));
-  if (!zone.starts_with('+') && !zone.starts_with('-')) return in_local_zone(parts, zone);
-  std::tm offset{};
-  if (::strptime(zone.c_str(), "%z", &offset) == nullptr) return fail("has no time zone in the form Z or +HH:MM");
-  return seconds(::timegm(&parts) - offset.tm_gmtoff);
-}
-
 Result<UnixMillis> read_calendar_time(const std::string& text) {
+  // The date, the time of day, an offset or the name of a zone, and the year where `date` prints it last.
   static const std::regex kTime(
-      R"((.*[T ])(\d\d):([0-5]\d):([0-5]\d)([.,]\d+)?(?: ([AP])M\b)?(?: ?(Z|[A-Z]{3,5}|[-+]\d\d(?::?\d\d)?))?( \d{4})?)");
+      R"((.*[T ])(\d\d:\d\d:[0-5]\d(?:\.\d+)?(?: [AP]M\b)?)(?: ?(?:(Z|[-+]\d\d(?::?\d\d)?)|([A-Z]{3,5})))?( \d{4})?)");
   std::smatch words;
-  std::optional<std::tm> parts =
-      std::regex_match(text, words, kTime) ? read_date(words.str(1) + words.str(8)) : std::nullopt;
-  const int hour = parts ? std::stoi(words[2]) : 0;
-  if (!parts || hour > (words[6].matched ? 12 : 23)) return fail("is no date with hours, minutes and seconds");
-  parts->tm_hour = words[6].matched ? hour % 12 + (words[6] == "P" ? 12 : 0) : hour;
-  parts->tm_min = std::stoi(words[3]);
-  parts->tm_sec = std::stoi(words[4]);
+  auto no_date = fail("is no date with hours, minutes and seconds");
+  if (!std::regex_match(text, words, kTime)) return no_date;
+  const std::string offset = words.str(3);
+  const std::string zone = words.str(4);
+  const std::optional<absl::Time> time = read_with_offset(
+      fmt::format("{}{} {} {}", words.str(1), words.str(5), words.str(2), offset.empty() ? "Z" : offset));
+  if (!time) return no_date;
+  const UnixMillis written{Millis(absl::ToUnixMillis(*time))};
+  if (!offset.empty() || zone == "UTC" || zone == "GMT") return written;
   // That form is usually a time in UTC that has lost its Z.
-  if (!words[7].matched && words.str(1).ends_with('T')) return fail("has no time zone");
-  const Result<seconds> time = in_zone(*parts, words[7]);
-  if (!time) return std::unexpected(time.error());
-  return UnixMillis(*time + fraction_of(words[5]));
+  if (zone.empty() && words.str(1).ends_with('T')) return fail("has no time zone");
+  const Result<seconds> local = local_offset(absl::ToTM(*time, absl::UTCTimeZone()), zone);
+  if (!local) return std::unexpected(local.error());
+  return written - *local;
 }
 
 }  // namespace
@@ -109,6 +106,7 @@ Result<UnixMillis> parse_time_argument(std::string_view text, UnixMillis now) {
     if (std::isspace(letter) != 0 && !upper.empty() && !upper.ends_with(' ')) upper += ' ';
   }
   if (upper.ends_with(' ')) upper.pop_back();
+  std::ranges::replace(upper, ',', '.');  // before a fraction, and after the weekday of `date -R`
   if (upper == "LATEST") return UnixMillis::max();
   const std::optional<UnixMillis> plain = read_relative(upper, now).or_else([&] { return read_epoch(upper); });
   Result<UnixMillis> time = plain ? *plain : read_calendar_time(upper);

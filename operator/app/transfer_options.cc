@@ -239,9 +239,15 @@ void add_transfer_commands(CLI::App& app, Transfer& values, std::optional<Transf
       ->excludes(replace);
   restore.add_flag("--missing-ok", values.missing_ok, "succeed without a change if the place has no file at all");
   restore.add_option("--cluster-id", values.cluster_id, "take a backup or a chain of this cluster")->type_name("ID");
-  restore.add_flag("--dry-run", values.dry_run, "check the files, the rights and the room, and change nothing");
+  restore.add_flag("--dry-run", values.dry_run,
+                   "check the files, the commands, the rights and the room, and change nothing");
   restore.add_flag("--skip-modules", values.skip_modules, kSkipModules);
   restore.add_flag("--wrong-checksum-ok", values.wrong_checksum_ok, "take an AOF that was edited by hand");
+  restore
+      .add_option("--replay-memory", values.replay_mebibytes,
+                  "of the local node that tries the commands of a log (default: most of the free memory)")
+      ->type_name("MIB")
+      ->check(CLI::Range(uint64_t{64}, uint64_t{1} << 30).description(""));
 
   add_recover(add(app, "recover", kRecover, "show the keys that nodes have set aside, and bring them back"), values);
 

@@ -25,6 +25,7 @@
 #include "operator/backend/local/twins.h"
 #include "operator/backend/nodes/grpc_node_admin.h"
 #include "operator/engine/engine.h"
+#include "operator/model/releases.h"
 
 namespace guccho::ops::app {
 namespace {
@@ -155,6 +156,9 @@ int operate(const Up& command, Screen& screen) {
     if (!pages) return complain(pages.error().text);
   }
   if (from_file) {
+    const auto present = state->resource();
+    if (!present) return complain(present.error().text);
+    from_file->choose_persistence_mode(*present ? &**present : nullptr);
     if (auto applied = local::apply(*state, from_file->cluster); !applied) return complain(applied.error().text);
     if (auto written = local::write_users(*state, from_file->users); !written) return complain(written.error().text);
     if (auto written = write_store_flags(*state, from_file->store_flags); !written) return complain(written.error().text);
@@ -168,10 +172,13 @@ int operate(const Up& command, Screen& screen) {
   const SystemClock clock;
   if (auto resumed = state->take_down_back(); !resumed) return complain(resumed.error().text);
   if (auto resumed = backend.resume_all(); !resumed) return complain(resumed.error().text);
+  std::optional<ArchiverProcess> archiver;  // it begins once a round has seen that the nodes are not too old
   // Here a status is a small file, and people look at it: twice a second is cheap.
   Engine engine({store, backend, *nodes, leadership, clock}, {.status_interval = Millis(500)},
                 [&](const ObjectKey& key, const Outcome& outcome) {
                   if (outcome.plan) news.set_status(outcome.plan->status);
+                  if (!archiver && outcome.plan && !is_left_untouched(outcome.plan->status))
+                    archiver.emplace(*state, [&](const Event& event) { news.add(event); });
                   if (command.metrics_port == 0) return;
                   const auto cluster = state->resource();
                   figures.add_round(key, outcome, cluster && *cluster ? &(*cluster)->spec : nullptr);
@@ -180,9 +187,9 @@ int operate(const Up& command, Screen& screen) {
   {
     // One cluster, one thread.
     std::jthread worker([&](std::stop_token stop) { engine.run(1, stop); });
-    const ArchiverProcess archiver(*state, [&](const Event& event) { news.add(event); });
     why = watch(*state, signals, news, screen);
   }
+  archiver.reset();
   for (const Event& event : news.take_events()) screen.event(event);
   std::fputs(fmt::format("guccho: {}\n", why).c_str(), stderr);
   return 0;

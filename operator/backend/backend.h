@@ -35,6 +35,12 @@ class Backend {
   // matters to them is a Conflict.
   virtual Result<World> observe(const RedisCluster& cluster, const CallContext& call) = 0;
 
+  // Follows each look that finds a release which the operator works with. A world begins no work of its own on a cluster
+  // before this call, such as Jobs, or the start of missing processes.
+  virtual void take_charge(const RedisCluster& /*cluster*/, const CallContext& /*call*/) {}
+  // For a cluster that gets no maintain(): gives its objects their owner back after spec.deletionProtection is switched off.
+  virtual Answer restore_owners(const RedisCluster& /*cluster*/, const CallContext& /*call*/) { return Answer::accepted(); }
+
   // Marks the world as led by this term, so that whoever led before it gets a Conflict or Fenced from then on. Before the
   // first act of a leadership.
   virtual Answer accept_term(const RedisCluster& cluster, FencingTerm term, const CallContext& call) = 0;

@@ -48,8 +48,6 @@ class NodeAdmin {
   // Frees the connection to a node that is not asked for a while. The next call makes a new one.
   virtual void disconnect(const NodeRef& /*node*/) {}
 
-  virtual Result<std::vector<std::string>> capabilities(const NodeRef& node, const CallContext& call) = 0;
-
   // Tells the term and changes nothing else.
   virtual Answer accept_term(const NodeRef& node, const CallContext& call) = 0;
 

@@ -13,13 +13,13 @@ constexpr Millis kLongestTrial{30'000};
 // The canary may have failed for another reason.
 constexpr Millis kTimeToNextTrial = std::chrono::minutes(2);
 
-// Returns null unless the node serves and takes live settings.
+// Returns null unless the node serves.
 const NodeStatus* serving_node(const Observed& observed, const Instance& instance) {
   const auto found = observed.nodes.find(instance.id);
   if (found == observed.nodes.end() || !instance.ready || instance.is_going()) return nullptr;
   const NodeStatus& node = found->second;
   const bool has_data = node.role == Role::kReplica ? node.in_sync : !node.slots.empty() && !node.awaiting_data;
-  return has_data && !node.loading && !node.live_settings.empty() ? &node : nullptr;
+  return has_data && !node.loading ? &node : nullptr;
 }
 
 }  // namespace

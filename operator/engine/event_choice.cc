@@ -13,9 +13,9 @@ namespace {
 
 // The proof that a pod has ended after a forced deletion takes the longest.
 constexpr Millis kPassingHoldTime = std::chrono::minutes(2);
-constexpr std::array<std::string_view, 10> kPassingHolds = {
-    "NodeSilent",    "NotAcquainted", "NoPrimary",           "MayStillRun",     "NotFailedYet",
-    "StillFollowed", "UnknownMember", "LonePrimaryWithKeys", "NoSyncedReplica", "HoldsKeys"};
+constexpr std::array<std::string_view, 11> kPassingHolds = {
+    "NodeSilent",    "NotAcquainted",       "NoPrimary",       "MayStillRun", "NotFailedYet", "StillFollowed",
+    "UnknownMember", "LonePrimaryWithKeys", "NoSyncedReplica", "HoldsKeys",   "ViewsDiffer"};
 
 // These steps act on a proof of death or delete data, so each one gets an event.
 bool is_grave(const Step& step) {

@@ -11,9 +11,9 @@ constexpr Millis kProbeTimeout{300};
 
 auto facts_of(const NodeStatus& s) {
   return std::tie(s.id, s.process, s.role, s.slots, s.current_epoch, s.config_epoch, s.cluster_ok, s.loading, s.in_sync,
-                  s.in_sync_replicas, s.members, s.generation, s.base, s.awaiting_data, s.electorate, s.peers,
-                  s.draining, s.persistence_error, s.cross_slot_commands, s.fencing_term, s.migrating, s.importing,
-                  s.intake, s.shard_waits, s.set_aside, s.incomplete);
+                  s.in_sync_replicas, s.members, s.generation, s.awaiting_data, s.electorate, s.peers, s.draining,
+                  s.persistence_error, s.cross_slot_commands, s.fencing_term, s.migrating, s.importing, s.intake,
+                  s.shard_waits, s.set_aside, s.incomplete);
 }
 
 }  // namespace
@@ -27,7 +27,7 @@ IdleWatch::IdleWatch(const Observed& observed, NodeAdmin& nodes) {
     }
     node_ = node;
     status_ = status;
-    status_.memory.reset();  // has a number for each slot
+    status_.memory = {};  // has a number for each slot
   }
 }
 

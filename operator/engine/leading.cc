@@ -22,15 +22,13 @@ Answer Reconciler::tell_term(const Observed& observed, const RedisCluster& clust
     const Answer told = parts_.backend.accept_term(cluster, term, write_call(stop));
     if (!told.ok()) return {told.kind, "the world was not told who leads: " + told.reason};
     state.world_told = term;
-    state.not_tellable.clear();
   }
   int silent = 0;
   for (const auto& [place, status] : observed.nodes) {
-    if (status.fencing_term >= term.value || state.not_tellable.contains(status.process)) continue;
+    if (status.fencing_term >= term.value) continue;
     const NodeRef ref{observed.world.find(place)->endpoints.admin, status.id, observed.world.credentials};
     const Answer told = parts_.nodes.accept_term(ref, {options_.status_timeout, stop});
     if (told.kind == Answer::Kind::kFenced) return told;
-    if (told.kind == Answer::Kind::kRefused) state.not_tellable.insert(status.process);
     if (told.kind != Answer::Kind::kUnanswered) continue;
     say(cluster, state, Event::Severity::kWarning, "TermNotTold", fmt::format("{}: {}", place.str(), told.reason));
     if (++silent == kMaxSilent) break;

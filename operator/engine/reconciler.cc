@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "operator/engine/log_lines.h"
+#include "operator/plan/old_release.h"
 #include "operator/plan/transfers.h"
 #include "operator/plan/wording.h"
 
@@ -228,6 +229,7 @@ void Reconciler::report_exception(const ObjectKey& key, const std::string& error
   });
   cluster.status.conditions.push_back(failed);
   cluster.status.conditions.push_back({"Stalled", failed.status, failed.type, error, failed.last_transition});
+  resolve_release(cluster, options_.release);  // a status with a generation and no version counts as a very old one
   cluster.status.observed_generation = cluster.generation;
   cluster.status.phase = Phase::kFailed;
   state.cluster = std::move(cluster);
@@ -248,7 +250,8 @@ Outcome Reconciler::run_round(const ObjectKey& key, std::stop_token stop) {
   if (!found) return failure(found.error().text);
   parts_.nodes.set_term(*term);
   State& state = state_of(**found);
-  RedisCluster cluster = recall(state, std::move(**found));
+  RedisCluster stored = recall(state, std::move(**found));
+  RedisCluster cluster = stored;
   resolve_release(cluster, options_.release);
 
   auto observed = observe(parts_.backend, parts_.nodes, cluster, options_, stop);
@@ -257,6 +260,11 @@ Outcome Reconciler::run_round(const ObjectKey& key, std::stop_token stop) {
     return failure(observed.error().text);
   }
   state.observed_at = parts_.clock.now();
+  std::optional<Plan> refusal = plan_for_old_release(*observed, cluster, parts_.clock.wall());
+  // For silent local nodes, the evidence is the version that the status had before the spec was raised.
+  if (!refusal && !observed->world.has_pods) refusal = plan_for_old_release(*observed, stored, parts_.clock.wall());
+  if (refusal) return leave_untouched(std::move(*refusal), observed->world, std::move(stored), state, *term, stop);
+  parts_.backend.take_charge(cluster, {options_.call_timeout, stop});
   FencingTerm seen = *term;
   for (const auto& [place, status] : observed->nodes) seen.value = std::max(seen.value, status.fencing_term);
   if (seen > *term) return outgrow(state, *term, seen, stop);
@@ -310,6 +318,28 @@ Outcome Reconciler::run_round(const ObjectKey& key, std::stop_token stop) {
     state.idle = Idle{IdleWatch(*observed, parts_.nodes), *term, plan.wait, parts_.clock.now() + longest};
   }
   return {.failed = false, .again = again, .error = answer.reason, .plan = std::move(plan)};
+}
+
+Outcome Reconciler::leave_untouched(Plan plan, const World& world, RedisCluster cluster, State& state, FencingTerm term,
+                                    std::stop_token stop) {
+  // A refused spec.version must not become status.version, which applies once the field is removed.
+  plan.status.version = cluster.status.version;
+  plan.status.image = cluster.status.image;
+  plan.status.spread = cluster.status.spread;
+  Answer answer = still_leading(term);
+  // The admission policy refuses a deletion until the objects have their owner again.
+  if (answer.ok() && plan.status.ownerless && !cluster.spec.deletion_protection) {
+    answer = parts_.backend.restore_owners(cluster, write_call(stop));
+    plan.status.ownerless = world.lacks_owners || !world.complete;
+  }
+  if (plan.status.conditions != cluster.status.conditions) {
+    say(cluster, state, Event::Severity::kWarning, plan.holds.front().name, plan.holds.front().message);
+  }
+  cluster.status = plan.status;
+  state.cluster = std::move(cluster);
+  write_status_if_due(state, term, stop);
+  const Millis again = std::clamp(status_due(state).value_or(plan.wait), kSoon, plan.wait);
+  return {.failed = is_failure(answer), .again = again, .error = answer.reason, .plan = std::move(plan)};
 }
 
 // The orders to nodes come first, and then the status: each write to the world may wait long for an admission webhook.

@@ -6,7 +6,6 @@
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <set>
 #include <stop_token>
 #include <string>
 #include <vector>
@@ -111,11 +110,13 @@ class Reconciler {
     std::map<NodeId, RefusedMove> refused_moves;  // for the next plans
     std::optional<Idle> idle;
     RivalWatch rivals;
-    FencingTerm world_told;              // our term, once the world has it
-    std::set<std::string> not_tellable;  // processes of nodes of the first release, which learn a term from orders only
+    FencingTerm world_told;  // our term, once the world has it
   };
 
   Outcome run_round(const ObjectKey& key, std::stop_token stop);
+  // The round of a cluster that the operator does not work with. `cluster` is as it is stored.
+  Outcome leave_untouched(Plan plan, const World& world, RedisCluster cluster, State& state, FencingTerm term,
+                          std::stop_token stop);
   // Puts the failure where the object's owner looks: into an event and the status.
   void report_exception(const ObjectKey& key, const std::string& error, std::stop_token stop);
   // A new one if the object was deleted and made again since the last round.

@@ -41,20 +41,15 @@ NodeRef ref_of(const Observed& observed, InstanceId place) {
   return {observed.world.find(place)->endpoints.admin, observed.nodes.at(place).id, observed.world.credentials};
 }
 
-std::optional<InstanceId> first_live_node(const Observed& observed) {
-  for (const auto& [place, status] : observed.nodes) {
-    if (!status.live_settings.empty()) return place;
-  }
-  return std::nullopt;
+std::optional<InstanceId> first_answering(const Observed& observed) {
+  return observed.nodes.empty() ? std::nullopt : std::optional(observed.nodes.begin()->first);
 }
 
 // A silent node may have any settings.
 std::optional<InstanceId> first_without(const Observed& observed, const std::string& digest) {
   for (const Instance& instance : observed.world.instances) {
     const auto node = observed.nodes.find(instance.id);
-    if (node == observed.nodes.end() && may_run(instance)) return instance.id;
-    if (node == observed.nodes.end() || node->second.live_settings.empty()) continue;
-    if (node->second.live_settings != digest) return instance.id;
+    if (node == observed.nodes.end() ? may_run(instance) : node->second.live_settings != digest) return instance.id;
   }
   return std::nullopt;
 }
@@ -62,17 +57,6 @@ std::optional<InstanceId> first_without(const Observed& observed, const std::str
 bool runs_everywhere(const World& world, const std::string& revision) {
   return world.complete &&
          std::ranges::all_of(world.instances, [&](const Instance& each) { return each.revision == revision; });
-}
-
-// Once nodes log in as their own user, all took live settings, and every later revision of that release does.
-bool is_all_live(const Observed& observed, const RedisCluster& cluster, const std::optional<SettingsRecord>& stored) {
-  const std::string revision = revision_of(cluster);
-  const bool was_so = stored && stored->live.logs_in_as_node;
-  return has_live_settings(cluster) && std::ranges::all_of(observed.world.instances, [&](const Instance& instance) {
-           const auto node = observed.nodes.find(instance.id);
-           return node != observed.nodes.end() ? !node->second.live_settings.empty()
-                                               : was_so || instance.revision == revision;
-         });
 }
 
 bool has_strangers(const Observed& observed, const RedisCluster& cluster) {
@@ -94,7 +78,7 @@ std::optional<Trouble> trouble_of_room(const Observed& observed, const RedisClus
   return hold ? std::optional(Trouble{"RolloutBlocked", hold->name, hold->message}) : std::nullopt;
 }
 
-// Returns the directives that tell a node where it runs and which voters to have, as far as they differ from its own.
+// Returns the directives that tell a node where it runs, as far as they differ from its own.
 std::map<std::string, std::string> placement_for(const RedisCluster& cluster, const World& world, InstanceId place,
                                                  const NodeStatus& status) {
   std::map<std::string, std::string> due;
@@ -103,13 +87,10 @@ std::map<std::string, std::string> placement_for(const RedisCluster& cluster, co
   };
   const Instance& instance = *world.find(place);
   want("availability-zone", instance.zone, status.zone);
-  if (!status.chooses_voters) return due;
   // Local nodes share one machine. They need its name only when they are so many that they should choose voters.
   constexpr size_t kManyNodes = 32;
   if (world.has_pods || world.instances.size() > kManyNodes)
     want("cluster-announce-machine", instance.host_name, status.machine);
-  want("cluster-voters", runs_at_least(cluster, kFirstHealingRelease) ? "auto" : "classic",
-       status.electorate.wants_classic ? "classic" : "auto");
   return due;
 }
 
@@ -132,6 +113,24 @@ std::string changed_parts(const config::LiveSettings& a, const config::LiveSetti
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
+// A node of 0.5.0 does not start with `appendfsync auto`, so the way back to that release must first remove it.
+Knowledge knowledge_of_auto(const Observed& observed, const RedisCluster& cluster) {
+  const auto lacks_auto = [](std::string_view version) {
+    const std::optional<VersionNumbers> numbers = version_numbers(version);
+    return numbers && (*numbers)[0] == 0 && (*numbers)[1] == 5;
+  };
+  const RedisClusterSpec& spec = cluster.spec;
+  const std::string_view next = !spec.version.empty() ? spec.version
+                                : spec.image.empty()  ? std::string_view(cluster.status.version)
+                                                      : image_tag(spec.image);
+  if ((observed.world.has_pods && lacks_auto(next)) ||
+      std::ranges::any_of(observed.nodes, [&](const auto& node) { return lacks_auto(node.second.version); })) {
+    return Knowledge::kSomeLack;
+  }
+  const auto is_silent = [&](const Instance& each) { return may_run(each) && !observed.nodes.contains(each.id); };
+  return std::ranges::any_of(observed.world.instances, is_silent) ? Knowledge::kUnknown : Knowledge::kAllKnow;
+}
+
 }  // namespace
 
 void SettingsKeeper::look(const Round& round, Observed& observed) {
@@ -148,7 +147,6 @@ void SettingsKeeper::look(const Round& round, Observed& observed) {
                          .pending = "the settings cannot be read: " + printable(loaded.error().text)};
     return;
   }
-  if (!stored_ && !has_live_settings(cluster)) return;
 
   const SettingsSources sources = round.backend.settings_sources(cluster, round.call);
   poll_ = sources.poll;
@@ -158,12 +156,8 @@ void SettingsKeeper::look(const Round& round, Observed& observed) {
       .sources = sources,
       .now = round.now,
       .agreed = stored_ && observed.world.complete && !first_without(observed, config::digest_of(stored_->live)),
-      .all_live = is_all_live(observed, cluster, stored_),
       .has_strangers = has_strangers(observed, cluster),
-      .lacks_voters =
-          std::ranges::any_of(observed.nodes, [](const auto& n) { return !n.second.electorate.can_decide; }),
-      .all_probe_reads = observed.nodes.size() == observed.world.instances.size() &&
-                         std::ranges::all_of(observed.nodes, [](const auto& n) { return n.second.probes_reads; }),
+      .of_auto = knowledge_of_auto(observed, cluster),
       .rolled_out = runs_everywhere(observed.world, revision_of(cluster)),
       .lacks_room = stored_ ? trouble_of_room(observed, cluster, *stored_) : std::nullopt,
       .judge = [&](const config::LiveSettings& settings) { return judge(round, observed, settings); },
@@ -192,7 +186,7 @@ void SettingsKeeper::report_trial(const Round& round, Observed& observed) {
 Judgement SettingsKeeper::judge(const Round& round, const Observed& observed, const config::LiveSettings& settings) {
   const std::string digest = config::digest_of(settings);
   if (const auto known = judgements_.find(digest); known != judgements_.end()) return known->second.judgement;
-  const std::optional<InstanceId> place = first_live_node(observed);
+  const std::optional<InstanceId> place = first_answering(observed);
   if (!place || questions_left_-- <= 0) return {};
   const Answer answer = round.nodes.set_live_settings(ref_of(observed, *place), config::print_live_settings(settings),
                                                       /*only_check=*/true, round.call);
@@ -209,17 +203,16 @@ void SettingsKeeper::begin_record(const Round& round, const Situation& situation
   std::string& pending = observed.settings.pending;
   pending = "the first settings are not stored yet";
   if (round.cluster.spec.paused || !observed.world.complete) return;
-  if (const std::optional<InstanceId> place = first_live_node(observed)) {
+  if (const std::optional<InstanceId> place = first_answering(observed)) {
     const Result<std::string> text = round.nodes.live_settings(ref_of(observed, *place), round.call);
     auto live = text ? config::parse_live_settings(*text) : fail(text.error().text);
     if (live) next_ = recovered_record(std::move(*live), situation);
     pending = "the stored settings are gone, and are read back from a node";
     return;
   }
-  const bool none_runs = std::ranges::none_of(observed.world.instances, may_run);
   // A silent node may run with settings whose record was lost.
-  if (!none_runs && observed.nodes.empty()) return;
-  Result<FirstRecord> first = first_record(situation, none_runs && situation.rolled_out);
+  if (std::ranges::any_of(observed.world.instances, may_run)) return;
+  Result<FirstRecord> first = first_record(situation, situation.rolled_out);
   if (!first) {
     pending = first.error().text;
     return;
@@ -245,8 +238,7 @@ void SettingsKeeper::continue_record(const Round& round, const Situation& situat
                    {{"UserNotReady", verdict.reason, fmt::format("RedisUser {}: {}", name, verdict.message)}});
     }
   }
-  if (situation.agreed && situation.all_live) progress.status = live_status(*stored_, situation);
-  if (!has_live_settings(round.cluster) && !first_live_node(observed)) progress.status.reset();
+  if (situation.agreed) progress.status = live_status(*stored_, situation);
   if (progress.status) progress.status->need_restart = directives_that_wait(advanced->record, round.cluster.spec);
   if (progress.status) progress.status->set_by_clients = settings_of_clients(observed);
   progress.shards_without_address = shards_without_address(*stored_, situation.sources);
@@ -261,10 +253,6 @@ void SettingsKeeper::continue_record(const Round& round, const Situation& situat
   } else if (next_ && (next_->live != stored_->live || next_->logins != stored_->logins ||
                        next_->publishes_tls != stored_->publishes_tls)) {
     progress.pending = "the nodes get new settings";
-  } else if (round.cluster.spec.acknowledge_replica && !stored_->live.directives.contains("acknowledge")) {
-    progress.pending = "acknowledge replica is not on yet. It needs three voters, and 0.2.0 on all nodes";
-  } else if (round.cluster.spec.linearizable_reads && !stored_->live.directives.contains("linearizable-reads")) {
-    progress.pending = "linearizable reads are not on yet. They need 0.3.0 on all nodes";
   } else if (!situation.sources.password.shown) {
     progress.pending = "applications do not see the newest settings yet";
   } else if (std::ranges::count(observed.world.troubles, "ListenerPending", &Trouble::type) != 0) {
@@ -294,7 +282,7 @@ Answer SettingsKeeper::push(const Round& round, const Observed& observed) {
   const std::optional<InstanceId> canary = trial_.canary();
   std::vector<InstanceId> places;
   for (const auto& [place, status] : observed.nodes) {
-    if (!status.live_settings.empty()) places.insert(place == canary ? places.begin() : places.end(), place);
+    places.insert(place == canary ? places.begin() : places.end(), place);
   }
   const config::LiveSettings tried = canary ? trial_.settings_of_canary(stored_->live) : config::LiveSettings();
   for (const InstanceId place : places) {
@@ -320,7 +308,6 @@ Answer SettingsKeeper::push(const Round& round, const Observed& observed) {
 void recall_settings(const RedisCluster& cluster, Observed& observed) {
   const RedisClusterStatus& status = cluster.status;
   observed.settings.status = status.live;
-  if (!has_live_settings(cluster)) return;
   const Condition* progress = status.condition("Progressing");
   observed.settings.awaits_silent_node = progress != nullptr && progress->reason == "WaitingForNode";
   if (observed.settings.awaits_silent_node || (progress != nullptr && progress->reason == "ApplyingSettings"))

@@ -1,352 +1,620 @@
-// Reading the fields; print.cc writes them.
+// The fields of the resources: one table for each struct, from which both reading and printing follow. A row has the
+// field's path, its member, when it is printed, and its codec; field_table.h explains them.
 #include "operator/model/fields.h"
 
 #include <algorithm>
-#include <array>
-#include <string>
-#include <utility>
+#include <climits>
+#include <cstdint>
 
 #include "node/base/glob.h"
-#include "operator/model/access_json.h"
-#include "operator/model/print.h"
-#include "operator/model/transfers_json.h"
+#include "operator/model/field_table.h"
+#include "operator/model/parse.h"
 
 namespace guccho::ops {
+namespace field_table {
 namespace {
 
 // Anybody with the right may write a status, and the planner counts on from its numbers. No cluster has more shards
 // than slots.
-int bounded(int number) {
-  return number < kSlotCount ? number : kSlotCount;
-}
+constexpr Clamped<int> kCount = {INT_MIN, kSlotCount};
 
-using nlohmann::json;
+constexpr OneOf kNodeTls = {NodeTls::kNone, NodeTls::kBus, NodeTls::kAll};
 
-constexpr std::array<std::pair<Evidence, std::string_view>, 4> kEvidence = {{
-    {Evidence::kProcessReaped, "ProcessReaped"},
-    {Evidence::kContainerTerminated, "ContainerTerminated"},
-    {Evidence::kStorageDeleted, "StorageDeleted"},
-    {Evidence::kMachineDeleted, "MachineDeleted"},
-}};
+// A part of the spec that the operator passes on, and keeps as text.
+struct JsonText {
+  bool keeps_empty = true;
 
-// What a directive or a quantity is written as: 1000 and "1000" mean the same.
-std::string text_of(const json& value) {
-  return value.is_string() ? value.get<std::string>() : value.dump();
-}
-
-std::string text_at(const json& object, const char* field) {
-  const auto it = object.find(field);
-  return it == object.end() ? std::string() : text_of(*it);
-}
-
-// The value whose printed name stands in the field; the first one where the field is absent.
-template <class Value, size_t kCount>
-Value named(const json& object, const char* field, const std::array<Value, kCount>& all) {
-  const std::string text = text_at(object, field);
-  for (const Value value : all) {
-    if (to_string(value) == text) return value;
+  Status read(const Json& in, std::string& out) const {
+    if (keeps_empty || !in.empty()) out = in.dump();
+    return {};
   }
-  return all.front();
-}
+  static Ordered print(const std::string& text) { return Ordered::parse(text); }
+};
 
-Quantities quantities_of(const json& resources, const char* field) {
-  const auto it = resources.find(field);
-  if (it == resources.end()) return {};
-  return {.cpu = text_at(*it, "cpu"), .memory = text_at(*it, "memory")};
-}
-
-PersistenceSpec persistence_of(const json& in) {
-  return {
-      .mode = named(in, "mode", std::array{PersistenceMode::kNone, PersistenceMode::kSnapshot, PersistenceMode::kLog}),
-      .storage = {.size = text_at(in.at("storage"), "size"),
-                  .storage_class = text_at(in.at("storage"), "storageClassName"),
-                  .reclaim_policy = text_at(in.at("storage"), "reclaimPolicy")}};
-}
-
-std::map<std::string, std::string> texts_at(const json& object, const char* field) {
-  return object.value(field, std::map<std::string, std::string>());
-}
-
-ExtraMetadata metadata_of(const json& in) {
-  return {.labels = texts_at(in, "labels"), .annotations = texts_at(in, "annotations")};
-}
-
-LocalSpec local_of(const json& in) {
-  return {.host = in.at("host"),
-          .first_port = in.value("firstPort", uint16_t{0}),
-          .first_router_port = in.value("firstRouterPort", uint16_t{0}),
-          .first_metrics_port = in.value("firstMetricsPort", uint16_t{0}),
-          .first_reader_port = in.value("firstReaderPort", uint16_t{0}),
-          .first_sentinel_port = in.value("firstSentinelPort", uint16_t{0})};
-}
-
-SlotMovesSpec slot_moves_of(const json& in) {
-  SlotMovesSpec out{.bytes_per_second = text_at(in, "bytesPerSecond"), .balance_by = std::nullopt};
-  if (in.contains("balanceBy"))
-    out.balance_by = named(in, "balanceBy", std::array{BalanceBy::kSlots, BalanceBy::kMemory});
-  out.max_parallel = in.value("maxParallel", 0);
-  return out;
-}
-
-RedisClusterSpec spec_of(const json& spec) {
-  RedisClusterSpec out;
-  out.primaries = spec.at("primaries");
-  out.replicas_per_primary = spec.at("replicasPerPrimary");
-  out.version = text_at(spec, "version");
-  out.image = text_at(spec, "image");
-  out.image_pull_policy =
-      named(spec, "imagePullPolicy", std::array{PullPolicy::kIfNotPresent, PullPolicy::kAlways, PullPolicy::kNever});
-  for (const json& secret : spec.value("imagePullSecrets", json::array())) {
-    out.image_pull_secrets.push_back(secret.at("name"));
+// A list of {name: ...}.
+struct SecretNames {
+  static Status read(const Json& in, std::vector<std::string>& out) {
+    for (const Json& secret : in) out.push_back(secret.at("name"));
+    return {};
   }
-  for (const auto& [name, value] : spec.at("config").items()) out.config[name] = text_of(value);
-  out.persistence = persistence_of(spec.at("persistence"));
-  out.resources = {.requests = quantities_of(spec.at("resources"), "requests"),
-                   .limits = quantities_of(spec.at("resources"), "limits")};
-  out.auth = {.secret_name = text_at(spec.at("auth"), "secretName"),
-              .password_file = text_at(spec.at("auth"), "passwordFile")};
-  out.local = local_of(spec.at("local"));
-  const json& placement = spec.at("placement");
-  out.placement = {.topology_key = placement.at("topologyKey"), .required = placement.at("required")};
-  if (placement.contains("spread")) out.placement.spread = placement.at("spread").get<bool>();
-  out.slot_moves = slot_moves_of(spec.value("slotMoves", json::object()));
-  out.acknowledge_replica = text_at(spec.value("durability", json::object()), "acknowledge") == "replica";
-  out.linearizable_reads = spec.value("durability", json::object()).value("linearizableReads", false);
-  out.allow_pause = spec.at("updateStrategy").value("allowPause", false);
-  out.max_parallel_restarts = spec.at("updateStrategy").value("maxParallel", 0);
-  out.service_metadata = metadata_of(spec.value("service", json::object()));
-  out.claim_metadata = metadata_of(spec.at("persistence").at("storage"));
-  out.disruption_budget = spec.at("podDisruptionBudget").at("enabled");
-  out.update_strategy =
-      named(spec.at("updateStrategy"), "type", std::array{UpdateStrategy::kRollingUpdate, UpdateStrategy::kOnDelete});
-  if (const auto it = spec.find("podTemplate"); it != spec.end() && !it->empty()) out.pod_template = it->dump();
-  out.paused = spec.at("paused");
-  out.deletion_protection = spec.value("deletionProtection", false);
-  out.hibernate = spec.value("hibernate", false);
-  const json inherit = spec.value("podsInherit", json::object());
-  if (inherit.contains("labels")) out.inherited_labels = inherit.at("labels").get<std::vector<std::string>>();
-  out.inherited_annotations = inherit.value("annotations", std::vector<std::string>());
-  read_access(spec, out);
-  out.transfers = transfers_spec_of(spec);
-  return out;
-}
-
-Result<UnixMillis> time_at(const json& object, const char* field) {
-  return parse_time(object.at(field).get_ref<const std::string&>());
-}
-
-Result<Condition> condition_of(const json& in) {
-  const auto time = time_at(in, "lastTransitionTime");
-  if (!time) return fail("status.conditions: " + time.error().text);
-  return Condition{
-      .type = in.at("type"),
-      .status =
-          named(in, "status", std::array{ConditionStatus::kUnknown, ConditionStatus::kTrue, ConditionStatus::kFalse}),
-      .reason = in.at("reason"),
-      .message = in.at("message"),
-      .last_transition = *time};
-}
-
-std::optional<Evidence> evidence_at(const json& object, const char* field) {
-  const std::string text = text_at(object, field);
-  for (const auto& [evidence, name] : kEvidence) {
-    if (name == text) return evidence;
+  static Ordered print(const std::vector<std::string>& names) {
+    Ordered out = Ordered::array();
+    for (const std::string& name : names) out.push_back({{"name", name}});
+    return out;
   }
-  return std::nullopt;
-}
+};
 
-std::optional<UnixMillis> optional_time_at(const json& object, const char* field) {
-  const auto time = parse_time(text_at(object, field));
-  return time ? std::optional(*time) : std::nullopt;
-}
+// The fields of a listener that go into its Services as they are.
+struct ServiceFields : Plain {
+  static Status read(const Json& in, std::map<std::string, std::string>& out) {
+    for (const char* name : {"loadBalancerClass", "externalTrafficPolicy", "ipFamilyPolicy"}) {
+      if (in.contains(name)) out[name] = in.at(name).get<std::string>();
+    }
+    return {};
+  }
+};
 
-Result<ShardLoss> loss_of(const json& in) {
-  const auto time = time_at(in, "time");
-  if (!time) return fail("status.losses.time: " + time.error().text);
-  return ShardLoss{.shard = in.at("shard"),
-                   .time = *time,
-                   .noticed = optional_time_at(in, "noticed").value_or(*time),
-                   .reason = in.at("reason"),
-                   .message = text_at(in, "message"),
-                   .keys_before = in.value("keysBefore", uint64_t{0}),
-                   .keys_after = in.value("keysAfter", uint64_t{0})};
-}
+constexpr OneOf kVolumeStates = {VolumeChange::State::kCurrent, VolumeChange::State::kUnconfirmed,
+                                 VolumeChange::State::kTooSmall, VolumeChange::State::kReplacing};
 
-std::optional<LastEnd> last_end_of(const json& node) {
-  const auto in = node.find("lastEnd");
-  if (in == node.end()) return std::nullopt;
-  return LastEnd{.reason = text_at(*in, "reason"),
-                 .at = optional_time_at(*in, "time").value_or(UnixMillis()),
-                 .restarts = in->value("restarts", 0)};
-}
+// The times between an archive's windows. They follow from the windows, so they are only printed.
+struct Gaps {
+  static Status read(const Json& /*in*/, std::vector<ArchiveWindow>& /*out*/) { return {}; }
+  static Ordered print(const std::vector<ArchiveWindow>& windows) {
+    Ordered out;
+    for (size_t i = 1; i < windows.size(); ++i) {
+      Ordered& gap = out.emplace_back();
+      if (const auto& end = windows[i - 1].to) gap["from"] = time_text(*end);
+      gap["to"] = time_text(windows[i].from);
+    }
+    return out;
+  }
+};
 
-PodMove pod_move_of(const json& in) {
-  return {.place = {.shard = bounded(in.at("shard")), .ordinal = bounded(in.at("ordinal"))},
-          .run = {text_at(in, "run")},
-          .began = optional_time_at(in, "began").value_or(UnixMillis()),
-          .machines = text_at(in, "machines"),
-          .excess = in.value("excess", 0),
-          .over = in.value("over", false)};
-}
+// The schema allows any text in this list.
+struct ValidIds : Plain {
+  static Status read(const Json& in, std::vector<NodeId>& out) {
+    for (const Json& text : in) {
+      if (NodeId id; Plain::read(text, id)) out.push_back(id);
+    }
+    return {};
+  }
+};
 
-VolumeChange volume_change_of(const json& in) {
-  using enum VolumeChange::State;
-  return {.state = named(in, "state", std::array{kUnconfirmed, kCurrent, kTooSmall, kReplacing}),
-          .size = text_at(in, "size"),
-          .storage_class = text_at(in, "storageClassName")};
-}
+// One entry of metadata.annotations. A bool is the text "true".
+struct Annotation {
+  const char* name;
 
-Hibernation hibernation_of(const json& in) {
-  using enum Hibernation::State;
-  return {.state = named(in, "state", std::array{kStopping, kStopped, kWaking}),
-          .since = optional_time_at(in, "since").value_or(UnixMillis())};
-}
-
-NodeSummary node_of(const json& in) {
-  return NodeSummary{.id = *NodeId::parse(in.at("id").get_ref<const std::string&>()),
-                     .instance = {.shard = bounded(in.at("shard")), .ordinal = bounded(in.at("ordinal"))},
-                     .role = named(in, "role", std::array{Role::kPrimary, Role::kReplica}),
-                     .zone = text_at(in, "zone"),
-                     .slots = text_at(in, "slots"),
-                     .in_sync = in.value("inSync", false),
-                     .copies = in.contains("copies") ? std::optional(bounded(in.at("copies"))) : std::nullopt,
-                     .member = in.value("member", false),
-                     .generation = DataGeneration(in.value("generation", uint64_t{0})),
-                     .run = {text_at(in, "run")},
-                     .machine = text_at(in, "machine"),
-                     .boot = text_at(in, "boot"),
-                     .volume = text_at(in, "volume"),
-                     .ended = evidence_at(in, "ended"),
-                     .keys = in.value("keys", uint64_t{0}),
-                     .last_write = text_at(in, "lastWrite"),
-                     .has_set_aside = in.value("copySetAside", false),
-                     .last_loss = optional_time_at(in, "lastLoss"),
-                     .maxmemory_lowered = in.value("maxmemoryLowered", false),
-                     .is_silent = in.value("silent", false),
-                     .restart_due = in.value("restartDue", false),
-                     .ending = text_at(in, "ending"),
-                     .last_end = last_end_of(in),
-                     .end_noticed = optional_time_at(in, "endNoticed")};
-}
-
-MoveOrder move_order_of(const json& in) {
-  return {.source = *NodeId::parse(in.at("source").get_ref<const std::string&>()),
-          .target = *NodeId::parse(in.at("target").get_ref<const std::string&>()),
-          .id = text_at(in, "id"),
-          .generation = in.value("generation", int64_t{0}),
-          .bytes_per_second = in.value("bytesPerSecond", uint64_t{0}),
-          .waiting_since = optional_time_at(in, "waitingSince"),
-          .failures = in.value("failures", 0),
-          .reason = text_at(in, "reason"),
-          .retry_at = optional_time_at(in, "retryAt")};
-}
-
-Result<Moves> moves_of(const json& in) {
-  const auto began = time_at(in, "began");
-  if (!began) return fail("status.moves.began: " + began.error().text);
-  Moves out{.slots_left = in.at("slotsLeft"), .slots_total = in.at("slotsTotal"), .began = *began, .expected_end = {}};
-  for (const json& order : in.value("orders", json::array())) out.orders.push_back(move_order_of(order));
-  for (const json& shard : in.value("receivers", json::array())) out.receivers.push_back(shard);
-  if (!in.contains("expectedEnd")) return out;
-  const auto end = time_at(in, "expectedEnd");
-  if (!end) return fail("status.moves.expectedEnd: " + end.error().text);
-  out.expected_end = *end;
-  return out;
-}
+  Status read(const Json& in, std::string& out) const {
+    out = in.value(name, "");
+    return {};
+  }
+  Status read(const Json& in, bool& out) const {
+    out = in.value(name, "") == "true";
+    return {};
+  }
+  Ordered print(const std::string& text) const { return {{name, text}}; }
+  Ordered print(bool /*is_set*/) const { return {{name, "true"}}; }
+};
 
 }  // namespace
+
+// ---- the spec ----
+
+template <>
+constexpr auto kFields<Quantities> = std::tuple{
+    Field("cpu", &Quantities::cpu),
+    Field("memory", &Quantities::memory),
+};
+
+template <>
+constexpr auto kFields<ResourcesSpec> = std::tuple{
+    Field("requests", &ResourcesSpec::requests, kAlways),
+    Field("limits", &ResourcesSpec::limits, kAlways),
+};
+
+template <>
+constexpr auto kFields<ExtraMetadata> = std::tuple{
+    Field("labels", &ExtraMetadata::labels),
+    Field("annotations", &ExtraMetadata::annotations),
+};
+
+template <>
+constexpr auto kFields<StorageSpec> = std::tuple{
+    Field("size", &StorageSpec::size),
+    Field("storageClassName", &StorageSpec::storage_class),
+    Field("reclaimPolicy", &StorageSpec::reclaim_policy),
+};
+
+template <>
+constexpr auto kFields<PersistenceSpec> = std::tuple{
+    Field("mode", &PersistenceSpec::mode, kAlways,
+          OneOf{PersistenceMode::kNone, PersistenceMode::kSnapshot, PersistenceMode::kLog}),
+    Field("storage", &PersistenceSpec::storage, kAlways),
+};
+
+template <>
+constexpr auto kFields<AuthSpec> = std::tuple{
+    Field("secretName", &AuthSpec::secret_name),
+    Field("passwordFile", &AuthSpec::password_file),
+};
+
+template <>
+constexpr auto kFields<PlacementSpec> = std::tuple{
+    Field("topologyKey", &PlacementSpec::topology_key, kAlways),
+    Field("required", &PlacementSpec::required, kAlways),
+    Field("spread", &PlacementSpec::spread),
+};
+
+template <>
+constexpr auto kFields<SlotMovesSpec> = std::tuple{
+    Field("bytesPerSecond", &SlotMovesSpec::bytes_per_second),
+    Field("balanceBy", &SlotMovesSpec::balance_by, kIfSet, OneOf{BalanceBy::kSlots, BalanceBy::kMemory}),
+    Field("maxParallel", &SlotMovesSpec::max_parallel),
+};
+
+template <>
+constexpr auto kFields<TlsSpec> = std::tuple{
+    Field("secretName", &TlsSpec::secret_name),
+    Field("caSecretName", &TlsSpec::ca_secret_name),
+    Field("certFile", &TlsSpec::cert_file),
+    Field("keyFile", &TlsSpec::key_file),
+    Field("caFile", &TlsSpec::ca_file),
+    Field("clientCertificates", &TlsSpec::client_certificates, kAlways,
+          OneOf{ClientCertificates::kNone, ClientCertificates::kOptional, ClientCertificates::kRequired}),
+    Field("plaintext", &TlsSpec::allows_plaintext, kAlways, Words{"Refuse", "Allow"}),
+};
+
+template <>
+constexpr auto kFields<PortsSpec> = std::tuple{
+    Field("reader", &PortsSpec::reader),
+    Field("sentinel", &PortsSpec::sentinel),
+};
+
+template <>
+constexpr auto kFields<ListenerSpec> = std::tuple{
+    Field("name", &ListenerSpec::name, kAlways),
+    Field("target", &ListenerSpec::to_nodes, kAlways, Words{"Router", "Nodes"}),
+    Field("type", &ListenerSpec::type, kAlways),
+    Field("host", &ListenerSpec::host),
+    Field("nodePort", &ListenerSpec::node_port),
+    Field("annotations", &ListenerSpec::annotations),
+    Field("allowFrom", &ListenerSpec::allow_from),
+    Field(kInline, &ListenerSpec::service_fields, kIfSet, ServiceFields()),
+};
+
+template <>
+constexpr auto kFields<NetworkPolicySpec> = std::tuple{
+    Field("clientsFrom", &NetworkPolicySpec::clients_from, kAlways, JsonText()),
+    Field("metricsFrom", &NetworkPolicySpec::metrics_from, kAlways, JsonText()),
+};
+
+template <>
+constexpr auto kFields<ArchiveSpec> = std::tuple{
+    Field("keepFor", &ArchiveSpec::keep_for, kAlways),
+    Field("baseEvery", &ArchiveSpec::base_every, kAlways),
+    Field("keep", &ArchiveSpec::keep),
+    Field("holdMilliseconds", &ArchiveSpec::hold_millis),
+};
+
+template <>
+constexpr auto kFields<BackupSchedule> = std::tuple{
+    Field("name", &BackupSchedule::name, kAlways), Field("cron", &BackupSchedule::cron, kAlways),
+    Field("keep", &BackupSchedule::keep, kAlways), Field("suspend", &BackupSchedule::suspend, kAlways),
+    Field("keepFor", &BackupSchedule::keep_for),
+};
+
+template <>
+constexpr auto kFields<BackupSpec> = std::tuple{
+    Field("storeName", &BackupSpec::store_name, kAlways),
+    Field("archive", &BackupSpec::archive),
+    Field("schedules", &BackupSpec::schedules),
+};
+
+template <>
+constexpr auto kFields<RestoreSpec> = std::tuple{
+    Field("storeName", &RestoreSpec::store_name),
+    Field("namespace", &RestoreSpec::namespace_name),
+    Field("cluster", &RestoreSpec::cluster),
+    Field("backup", &RestoreSpec::backup),
+    Field("at", &RestoreSpec::at),
+    Field("ifMissing", &RestoreSpec::may_start_empty, kAlways, Words{"Fail", "StartEmpty"}),
+    Field("skipModules", &RestoreSpec::skips_modules),
+};
+
+template <>
+constexpr auto kFields<FollowTls> = std::tuple{
+    Field("caSecretName", &FollowTls::ca_secret_name),
+    Field("secretName", &FollowTls::secret_name),
+    Field("serverName", &FollowTls::server_name),
+};
+
+template <>
+constexpr auto kFields<FollowSpec> = std::tuple{
+    Field("address", &FollowSpec::address),
+    Field("secretName", &FollowSpec::secret_name),
+    Field("acceptRewind", &FollowSpec::accepted_rewind),
+    Field("skipModules", &FollowSpec::skips_modules),
+    Field("tls", &FollowSpec::tls),
+};
+
+template <>
+constexpr auto kFields<TransfersSpec> = std::tuple{
+    Field("jobs", &TransfersSpec::jobs, kIfSet, JsonText()),
+    Field("backup", &TransfersSpec::backup),
+    Field("bootstrap.restore", &TransfersSpec::restore),
+    Field("follow", &TransfersSpec::follow),
+};
+
+template <>
+constexpr auto kFields<LocalSpec> = std::tuple{
+    Field("host", &LocalSpec::host),
+    Field("firstPort", &LocalSpec::first_port),
+    Field("firstRouterPort", &LocalSpec::first_router_port),
+    Field("firstMetricsPort", &LocalSpec::first_metrics_port),
+    Field("firstReaderPort", &LocalSpec::first_reader_port),
+    Field("firstSentinelPort", &LocalSpec::first_sentinel_port),
+};
+
+template <>
+constexpr auto kFields<RedisClusterSpec> = std::tuple{
+    Field("primaries", &RedisClusterSpec::primaries, kAlways),
+    Field("replicasPerPrimary", &RedisClusterSpec::replicas_per_primary, kAlways),
+    Field("version", &RedisClusterSpec::version),
+    Field("image", &RedisClusterSpec::image),
+    Field("imagePullPolicy", &RedisClusterSpec::image_pull_policy, kAlways,
+          OneOf{PullPolicy::kIfNotPresent, PullPolicy::kAlways, PullPolicy::kNever}),
+    Field("imagePullSecrets", &RedisClusterSpec::image_pull_secrets, kAlways, SecretNames()),
+    Field("config", &RedisClusterSpec::config, kAlways),
+    Field("persistence", &RedisClusterSpec::persistence, kAlways),
+    Field("persistence.storage", &RedisClusterSpec::claim_metadata),
+    Field("resources", &RedisClusterSpec::resources, kAlways),
+    Field("auth", &RedisClusterSpec::auth, kAlways),
+    Field("placement", &RedisClusterSpec::placement, kAlways),
+    Field("slotMoves", &RedisClusterSpec::slot_moves),
+    Field("durability.acknowledge", &RedisClusterSpec::acknowledge, kIfSet, Words{"auto", "primary", "replica"}),
+    Field("durability.linearizableReads", &RedisClusterSpec::linearizable_reads),
+    Field("service", &RedisClusterSpec::service_metadata),
+    Field("podDisruptionBudget.enabled", &RedisClusterSpec::disruption_budget, kAlways),
+    Field("updateStrategy.type", &RedisClusterSpec::update_strategy, kAlways,
+          OneOf{UpdateStrategy::kRollingUpdate, UpdateStrategy::kOnDelete}),
+    Field("updateStrategy.allowPause", &RedisClusterSpec::allow_pause),
+    Field("updateStrategy.maxParallel", &RedisClusterSpec::max_parallel_restarts),
+    Field("podTemplate", &RedisClusterSpec::pod_template, kIfSet, JsonText{.keeps_empty = false}),
+    Field("paused", &RedisClusterSpec::paused, kAlways),
+    Field("deletionProtection", &RedisClusterSpec::deletion_protection),
+    Field("hibernate", &RedisClusterSpec::hibernate),
+    Field("podsInherit.labels", &RedisClusterSpec::inherited_labels),
+    Field("podsInherit.annotations", &RedisClusterSpec::inherited_annotations),
+    Field("tls", &RedisClusterSpec::tls),
+    Field("nodeTLS", &RedisClusterSpec::node_tls, kIfSet, kNodeTls),
+    Field("ports", &RedisClusterSpec::ports),
+    Field("listeners", &RedisClusterSpec::listeners),
+    Field("networkPolicy", &RedisClusterSpec::network_policy),
+    Field("rotationGraceSeconds", &RedisClusterSpec::rotation_grace_seconds),
+    Field(kInline, &RedisClusterSpec::transfers),
+    Field("local", &RedisClusterSpec::local, kAlways),
+};
+
+// ---- the status ----
+
+template <>
+constexpr auto kFields<InstanceId> = std::tuple{
+    Field("shard", &InstanceId::shard, kAlways, kCount),
+    Field("ordinal", &InstanceId::ordinal, kAlways, kCount),
+};
+
+template <>
+constexpr auto kFields<Tolerance> = std::tuple{
+    Field("canLose", &Tolerance::can_lose, kAlways),
+    Field("limitedBy", &Tolerance::limited_by, kAlways),
+};
+
+template <>
+constexpr auto kFields<DownShard> = std::tuple{
+    Field("shard", &DownShard::shard, kAlways, kCount),
+    Field("reason", &DownShard::reason, kAlways),
+    Field("cause", &DownShard::cause, kAlways),
+    Field("command", &DownShard::command, kAlways),
+};
+
+template <>
+constexpr auto kFields<MoveOrder> = std::tuple{
+    Field("source", &MoveOrder::source, kAlways),
+    Field("target", &MoveOrder::target, kAlways),
+    Field("id", &MoveOrder::id),
+    Field("generation", &MoveOrder::generation),
+    Field("bytesPerSecond", &MoveOrder::bytes_per_second),
+    Field("waitingSince", &MoveOrder::waiting_since, kIfSet, Lenient()),
+    Field("failures", &MoveOrder::failures),
+    Field("reason", &MoveOrder::reason),
+    Field("retryAt", &MoveOrder::retry_at, kIfSet, Lenient()),
+};
+
+template <>
+constexpr auto kFields<Moves> = std::tuple{
+    Field("slotsLeft", &Moves::slots_left, kAlways),
+    Field("slotsTotal", &Moves::slots_total, kAlways),
+    Field("began", &Moves::began, kAlways),
+    Field("expectedEnd", &Moves::expected_end),
+    Field("orders", &Moves::orders),
+    Field("receivers", &Moves::receivers),
+};
+
+template <>
+constexpr auto kFields<PodMove> = std::tuple{
+    Field(kInline, &PodMove::place, kAlways),
+    Field("run", &PodMove::run, kAlways),
+    Field("began", &PodMove::began, kAlways, Lenient()),
+    Field("machines", &PodMove::machines, kAlways),
+    Field("excess", &PodMove::excess, kAlways),
+    Field("over", &PodMove::over, kAlways),
+};
+
+template <>
+constexpr auto kFields<VolumeChange> = std::tuple{
+    Field("state", &VolumeChange::state, kAlways, IfAbsent(VolumeChange::State::kUnconfirmed, kVolumeStates)),
+    Field("size", &VolumeChange::size),
+    Field("storageClassName", &VolumeChange::storage_class),
+};
+
+template <>
+constexpr auto kFields<Hibernation> = std::tuple{
+    Field("state", &Hibernation::state, kAlways,
+          OneOf{Hibernation::State::kStopping, Hibernation::State::kStopped, Hibernation::State::kWaking}),
+    Field("since", &Hibernation::since, kAlways, Lenient()),
+};
+
+template <>
+constexpr auto kFields<LiveStatus> = std::tuple{
+    Field("digest", &LiveStatus::digest, kAlways),
+    Field("nodeTLS", &LiveStatus::node_tls, kAlways, kNodeTls),
+    Field("clientTLS", &LiveStatus::client_tls),
+    Field("certificateSerial", &LiveStatus::certificate_serial),
+    Field("certificateEnd", &LiveStatus::certificate_end, kIfSet, Lenient()),
+    Field("oldPasswordEnd", &LiveStatus::old_password_end, kIfSet, Lenient()),
+    Field("needRestart", &LiveStatus::need_restart),
+    Field("setByClients", &LiveStatus::set_by_clients),
+    Field("listeners", &LiveStatus::listeners),
+};
+
+template <>
+constexpr auto kFields<BackupStatus> = std::tuple{
+    Field("lastID", &BackupStatus::last_id),
+    Field("lastTime", &BackupStatus::last_time, kIfSet, Lenient()),
+    Field("due", &BackupStatus::due, kIfSet, Lenient()),
+};
+
+template <>
+constexpr auto kFields<ArchiveWindow> = std::tuple{
+    Field("from", &ArchiveWindow::from, kAlways, Lenient()),
+    Field("to", &ArchiveWindow::to, kIfSet, Lenient()),
+};
+
+template <>
+constexpr auto kFields<ArchiveStatus> = std::tuple{
+    Field("phase", &ArchiveStatus::phase, kAlways, Words{"Starting", "Current", "Behind", "Unknown"}),
+    Field("since", &ArchiveStatus::since, kIfSet, Lenient()),
+    Field("lastCheckpoint", &ArchiveStatus::last_checkpoint, kIfSet, Lenient()),
+    Field("storeError", &ArchiveStatus::store_error),
+    Field("buffering", &ArchiveStatus::is_buffering),
+    Field("windows", &ArchiveStatus::windows),
+    Field("gaps", &ArchiveStatus::windows, kIfSet, Gaps()),
+};
+
+template <>
+constexpr auto kFields<RestoreStatus> = std::tuple{
+    Field("phase", &RestoreStatus::phase, kAlways, Words{"Running", "Restored", "StartedEmpty", "Skipped"}),
+    Field("backup", &RestoreStatus::backup),
+    Field("progress", &RestoreStatus::progress),
+    Field("checkpoint", &RestoreStatus::checkpoint),
+    Field("asked", &RestoreStatus::asked),
+    Field("keys", &RestoreStatus::keys),
+};
+
+template <>
+constexpr auto kFields<FollowStatus> = std::tuple{
+    Field("phase", &FollowStatus::phase, kAlways,
+          Words{"Refused", "Claiming", "Copying", "Following", "TakingOver", "TakenOver"}),
+    Field("complete", &FollowStatus::complete),
+};
+
+template <>
+constexpr auto kFields<StandbyStatus> = std::tuple{
+    Field("state", &StandbyStatus::state),
+    Field("lagSeconds", &StandbyStatus::lag_seconds),
+};
+
+template <>
+constexpr auto kFields<TransfersStatus> = std::tuple{
+    Field("backup", &TransfersStatus::backup),
+    Field("archive", &TransfersStatus::archive),
+    Field("restore", &TransfersStatus::restore),
+    Field("follow", &TransfersStatus::follow),
+    Field("standby", &TransfersStatus::standby),
+    Field("lastLoss", &TransfersStatus::last_loss, kIfSet, Lenient()),
+    Field("provenJobs", &TransfersStatus::proven_jobs),
+};
+
+template <>
+constexpr auto kFields<ShardLoss> = std::tuple{
+    Field("shard", &ShardLoss::shard, kAlways),
+    Field("time", &ShardLoss::time, kAlways),
+    Field("time", &ShardLoss::noticed, kNever),  // for a stored loss that lacks the next field
+    Field("noticed", &ShardLoss::noticed, kAlways, Lenient()),
+    Field("reason", &ShardLoss::reason, kAlways),
+    Field("message", &ShardLoss::message, kAlways),
+    Field("keysBefore", &ShardLoss::keys_before, kAlways),
+    Field("keysAfter", &ShardLoss::keys_after, kAlways),
+};
+
+template <>
+constexpr auto kFields<Condition> = std::tuple{
+    Field("type", &Condition::type, kAlways),
+    Field("status", &Condition::status, kAlways,
+          OneOf{ConditionStatus::kUnknown, ConditionStatus::kTrue, ConditionStatus::kFalse}),
+    Field("reason", &Condition::reason, kAlways),
+    Field("message", &Condition::message, kAlways),
+    Field("lastTransitionTime", &Condition::last_transition, kAlways),
+};
+
+template <>
+constexpr auto kFields<LastEnd> = std::tuple{
+    Field("reason", &LastEnd::reason, kAlways),
+    Field("time", &LastEnd::at, kAlways, Lenient()),
+    Field("restarts", &LastEnd::restarts, kAlways),
+};
+
+template <>
+constexpr auto kFields<NodeSummary> = std::tuple{
+    Field("id", &NodeSummary::id, kAlways),
+    Field(kInline, &NodeSummary::instance, kAlways),
+    Field("role", &NodeSummary::role, kAlways, OneOf{Role::kPrimary, Role::kReplica}),
+    Field("zone", &NodeSummary::zone),
+    Field("slots", &NodeSummary::slots),
+    Field("inSync", &NodeSummary::in_sync, kAlways),
+    Field("copies", &NodeSummary::copies, kIfSet, kCount),
+    Field("member", &NodeSummary::member),
+    Field("generation", &NodeSummary::generation, kAlways),
+    Field("run", &NodeSummary::run),
+    Field("machine", &NodeSummary::machine),
+    Field("boot", &NodeSummary::boot),
+    Field("volume", &NodeSummary::volume),
+    Field("ended", &NodeSummary::ended, kIfSet,
+          Words{"ProcessReaped", "ContainerTerminated", "StorageDeleted", "MachineDeleted"}),
+    Field("endNoticed", &NodeSummary::end_noticed, kIfSet, Lenient()),
+    Field("keys", &NodeSummary::keys),
+    Field("lastWrite", &NodeSummary::last_write),
+    Field("copySetAside", &NodeSummary::has_set_aside),
+    Field("lastLoss", &NodeSummary::last_loss, kIfSet, Lenient()),
+    Field("maxmemoryLowered", &NodeSummary::maxmemory_lowered),
+    Field("silent", &NodeSummary::is_silent),
+    Field("restartDue", &NodeSummary::restart_due),
+    Field("ending", &NodeSummary::ending),
+    Field("lastEnd", &NodeSummary::last_end),
+};
+
+template <>
+constexpr auto kFields<RedisClusterStatus> = std::tuple{
+    Field("phase", &RedisClusterStatus::phase, kAlways,
+          OneOf{Phase::kInitializing, Phase::kReconciling, Phase::kReady, Phase::kDegraded, Phase::kFailed,
+                Phase::kHibernated}),
+    // The schema's default is -1, for deployment tools.
+    Field("observedGeneration", &RedisClusterStatus::observed_generation, kAlways, Clamped<int64_t>{0, INT64_MAX}),
+    Field("shards", &RedisClusterStatus::shards, kAlways, kCount),
+    Field("primaries", &RedisClusterStatus::primaries, kAlways),
+    Field("replicas", &RedisClusterStatus::replicas, kAlways),
+    Field("readyInstances", &RedisClusterStatus::ready_instances, kAlways),
+    Field("selector", &RedisClusterStatus::selector, kAlways),
+    Field("lastChecked", &RedisClusterStatus::checked, kIfSet, Lenient()),
+    Field("version", &RedisClusterStatus::version),
+    Field("image", &RedisClusterStatus::image),
+    Field("spread", &RedisClusterStatus::spread),
+    Field("ownerless", &RedisClusterStatus::ownerless),
+    Field("provenImage", &RedisClusterStatus::proven_image),
+    Field("provenVersion", &RedisClusterStatus::proven_version),
+    Field("tolerance", &RedisClusterStatus::tolerance),
+    Field("shardsDown", &RedisClusterStatus::shards_down),
+    Field("moves", &RedisClusterStatus::moves),
+    Field("rebalanced", &RedisClusterStatus::rebalanced),
+    Field("restarted", &RedisClusterStatus::restarted),
+    Field("extraReplicaInShard", &RedisClusterStatus::extra_replica, kIfSet, kCount),
+    Field("podMove", &RedisClusterStatus::pod_move),
+    Field("volumes", &RedisClusterStatus::volumes),
+    Field("hibernation", &RedisClusterStatus::hibernation),
+    Field("live", &RedisClusterStatus::live),
+    Field(kInline, &RedisClusterStatus::transfers),
+    Field("losses", &RedisClusterStatus::losses),
+    Field("conditions", &RedisClusterStatus::conditions, kAlways),
+    Field("nodes", &RedisClusterStatus::nodes, kAlways),
+    Field("forgottenNodes", &RedisClusterStatus::forgotten_nodes, kIfSet, ValidIds()),
+};
+
+// ---- the resources ----
+
+template <>
+constexpr auto kFields<ObjectKey> = std::tuple{
+    Field("name", &ObjectKey::name, kAlways),
+    Field("namespace", &ObjectKey::namespace_name, kAlways, IfAbsent("default", Plain())),
+};
+
+template <>
+constexpr auto kFields<RedisCluster> = std::tuple{
+    Field("metadata", &RedisCluster::key, kAlways),
+    Field("metadata.uid", &RedisCluster::uid),
+    Field("metadata.resourceVersion", &RedisCluster::version),
+    Field("metadata.generation", &RedisCluster::generation, kAlways),
+    Field("metadata.creationTimestamp", &RedisCluster::created, kNever, Lenient()),
+    Field("metadata.annotations", &RedisCluster::annotations),
+    Field("metadata.annotations", &RedisCluster::confirms_volume_change, kIfSet, Annotation{kReplaceVolumesAnnotation}),
+    Field("metadata.annotations", &RedisCluster::rebalance, kIfSet, Annotation{kRebalanceAnnotation}),
+    Field("metadata.annotations", &RedisCluster::restart, kIfSet, Annotation{kRestartAnnotation}),
+    Field("metadata.annotations", &RedisCluster::rotate_password, kIfSet, Annotation{kRotatePasswordAnnotation}),
+    Field("metadata.annotations", &RedisCluster::rotate_authority, kIfSet, Annotation{kRotateAuthorityAnnotation}),
+    Field("metadata.labels", &RedisCluster::labels),
+    Field("spec", &RedisCluster::spec, kAlways),
+    Field("status", &RedisCluster::status, kAlways),
+};
+
+template <>
+constexpr auto kFields<RedisUser> = std::tuple{
+    Field("metadata.name", &RedisUser::name, kAlways),
+    Field("metadata.uid", &RedisUser::uid, kNever),
+    Field("metadata.generation", &RedisUser::generation, kNever),
+    Field("metadata.annotations", &RedisUser::rotate_password, kIfSet, Annotation{kRotatePasswordAnnotation}),
+    Field("spec.clusterName", &RedisUser::cluster_name, kAlways),
+    Field("spec.rules", &RedisUser::rules, kAlways),
+    Field("spec.passwordSecret.name", &RedisUser::secret_name),
+    Field("spec.passwordSecret.keys", &RedisUser::secret_keys),
+    Field("spec.username", &RedisUser::username),
+    Field("spec.passwordFile", &RedisUser::password_file),
+};
+
+}  // namespace field_table
 
 bool matches_any(const std::vector<std::string>& patterns, std::string_view name) {
   return std::ranges::any_of(patterns, [name](const std::string& pattern) { return glob_match(pattern, name); });
 }
 
-std::string_view field_text(Evidence evidence) {
-  for (const auto& [each, name] : kEvidence) {
-    if (each == evidence) return name;
-  }
-  return "?";
-}
-
-Result<RedisClusterStatus> status_of(const json& in) {
-  RedisClusterStatus out;
-  out.phase = named(in, "phase",
-                    std::array{Phase::kInitializing, Phase::kReconciling, Phase::kReady, Phase::kDegraded,
-                               Phase::kFailed, Phase::kHibernated});
-  // The schema's default is -1, for deployment tools.
-  out.observed_generation = std::max(in.value("observedGeneration", int64_t{0}), int64_t{0});
-  out.checked = optional_time_at(in, "lastChecked");
-  out.shards = bounded(in.value("shards", 0));
-  out.primaries = in.value("primaries", 0);
-  out.replicas = in.value("replicas", 0);
-  out.ready_instances = in.value("readyInstances", 0);
-  out.selector = text_at(in, "selector");
-  out.version = text_at(in, "version");
-  out.image = text_at(in, "image");
-  out.spread = in.value("spread", false);
-  out.ownerless = in.value("ownerless", false);
-  out.proven_image = text_at(in, "provenImage");
-  out.proven_version = text_at(in, "provenVersion");
-  const json tolerance = in.value("tolerance", json::object());
-  out.tolerance = {text_at(tolerance, "canLose"), text_at(tolerance, "limitedBy")};
-  for (const json& down : in.value("shardsDown", json::array())) {
-    out.shards_down.push_back(
-        {bounded(down.at("shard")), text_at(down, "reason"), text_at(down, "cause"), text_at(down, "command")});
-  }
-  out.rebalanced = text_at(in, "rebalanced");
-  out.restarted = text_at(in, "restarted");
-  if (in.contains("extraReplicaInShard")) out.extra_replica = bounded(in.at("extraReplicaInShard"));
-  if (in.contains("podMove")) out.pod_move = pod_move_of(in.at("podMove"));
-  if (in.contains("volumes")) out.volumes = volume_change_of(in.at("volumes"));
-  if (in.contains("hibernation")) out.hibernation = hibernation_of(in.at("hibernation"));
-  if (in.contains("live")) out.live = live_status_of(in.at("live"));
-  out.transfers = transfers_status_of(in);
-  if (in.contains("moves")) {
-    auto moves = moves_of(in.at("moves"));
-    if (!moves) return std::unexpected(moves.error());
-    out.moves = *moves;
-  }
-  for (const json& part : in.value("losses", json::array())) {
-    auto loss = loss_of(part);
-    if (!loss) return std::unexpected(loss.error());
-    out.losses.push_back(std::move(*loss));
-  }
-  for (const json& part : in.value("conditions", json::array())) {
-    auto condition = condition_of(part);
-    if (!condition) return std::unexpected(condition.error());
-    out.conditions.push_back(std::move(*condition));
-  }
-  for (const json& part : in.value("nodes", json::array())) out.nodes.push_back(node_of(part));
-  for (const json& id : in.value("forgottenNodes", json::array())) {
-    if (const auto parsed = NodeId::parse(id.get_ref<const std::string&>())) out.forgotten_nodes.push_back(*parsed);
-  }
+Result<RedisCluster> cluster_of(const nlohmann::json& admitted) {
+  RedisCluster out;
+  if (const Status read = field_table::Plain::read(admitted, out); !read) return std::unexpected(read.error());
+  out.deleting = admitted.at("metadata").contains("deletionTimestamp");
+  std::erase_if(out.annotations,
+                [&](const auto& annotation) { return !matches_any(out.spec.inherited_annotations, annotation.first); });
   return out;
 }
 
-Result<RedisCluster> cluster_of(const json& admitted) {
-  RedisCluster out;
-  const json& metadata = admitted.at("metadata");
-  out.key = {.namespace_name = metadata.value("namespace", "default"), .name = metadata.at("name")};
-  out.uid = text_at(metadata, "uid");
-  out.version = text_at(metadata, "resourceVersion");
-  out.generation = metadata.value("generation", int64_t{1});
-  out.deleting = metadata.contains("deletionTimestamp");
-  out.created = optional_time_at(metadata, "creationTimestamp").value_or(UnixMillis());
-  out.rebalance = text_at(metadata.value("annotations", json::object()), kRebalanceAnnotation);
-  out.restart = text_at(metadata.value("annotations", json::object()), kRestartAnnotation);
-  out.rotate_password = text_at(metadata.value("annotations", json::object()), kRotatePasswordAnnotation);
-  out.rotate_authority = text_at(metadata.value("annotations", json::object()), kRotateAuthorityAnnotation);
-  out.labels = texts_at(metadata, "labels");
-  out.spec = spec_of(admitted.at("spec"));
-  out.annotations = texts_at(metadata, "annotations");
-  out.confirms_volume_change =
-      text_at(metadata.value("annotations", json::object()), kReplaceVolumesAnnotation) == "true";
-  std::erase_if(out.annotations,
-                [&](const auto& annotation) { return !matches_any(out.spec.inherited_annotations, annotation.first); });
-  if (admitted.contains("status")) {
-    auto status = status_of(admitted.at("status"));
-    if (!status) return std::unexpected(status.error());
-    out.status = std::move(*status);
-  }
+std::string to_json(const RedisCluster& cluster) {
+  nlohmann::ordered_json out = {{"apiVersion", kApiVersion}, {"kind", kKind}};
+  out.update(field_table::Plain::print(cluster));
+  return out.dump(2);
+}
+
+Result<RedisClusterStatus> status_of(const nlohmann::json& admitted) {
+  RedisClusterStatus out;
+  const Status read = field_table::within("status", field_table::Plain::read(admitted, out));
+  if (!read) return std::unexpected(read.error());
+  return out;
+}
+
+std::string status_to_json(const RedisClusterStatus& status) {
+  return field_table::Plain::print(status).dump(2);
+}
+
+void write_transfers(const TransfersStatus& transfers, nlohmann::ordered_json& status) {
+  status.update(field_table::Plain::print(transfers));
+}
+
+RedisUser user_of(const nlohmann::json& admitted) {
+  RedisUser out;
+  (void)field_table::Plain::read(admitted, out);  // it has only texts and a number, which cannot fail
+  return out;
+}
+
+nlohmann::json user_json(const RedisUser& user) {
+  nlohmann::json out = {{"apiVersion", kApiVersion}, {"kind", kUserKind}};
+  out.update(nlohmann::json(field_table::Plain::print(user)));
   return out;
 }
 

@@ -84,7 +84,10 @@ struct Endpoints {
   uint16_t bus_port = 0;
   uint16_t router_port = 0;  // 0: none
   std::string admin;         // gRPC target: "unix:/path" or "host:port"
-  uint16_t metrics_port = 0;  // of a local node; 0: none
+  // These three are of a local node. 0: none.
+  uint16_t metrics_port = 0;
+  uint16_t reader_port = 0;
+  uint16_t sentinel_port = 0;
   friend bool operator==(const Endpoints&, const Endpoints&) = default;
 };
 
@@ -159,7 +162,6 @@ struct TransferNews {
   std::optional<BackupStatus> backup;
   std::optional<RestoreStatus> restore;
   std::optional<bool> takeover;  // it has ended: whether the import had all of its source
-  std::optional<int64_t> lag_seconds;  // from the import's log, since nodes of 0.2.0 report none
   std::optional<std::string> proven_jobs;  // see TransfersStatus
   std::vector<Trouble> troubles;
   std::string failing_backup = {};  // the RedisBackup that BackupFailing names
@@ -187,6 +189,9 @@ struct World {
   std::set<int> outdated_claim_templates;  // shards whose next pod would get an outdated volume
   std::string growing_volume;              // in words: a volume that lacks the spec's size; empty: none does
   std::set<int> hibernated_shards;
+  // These pods, or the next pods of some shard, are rendered for a release before kOldestRelease.
+  std::set<InstanceId> old_pods;
+  bool has_old_template = false;
   std::vector<Trouble> troubles;
   std::optional<TransferNews> transfers;  // none: this world runs no such programs
   std::shared_ptr<const AdminCredentials> credentials;  // null: the admin services need none

@@ -114,6 +114,16 @@ std::string_view to_string(Hibernation::State state) {
   return kNames.at(static_cast<size_t>(state));
 }
 
+std::string_view to_string(NodeTls links) {
+  constexpr std::array<std::string_view, 3> kNames = {"None", "Bus", "All"};
+  return kNames.at(static_cast<size_t>(links));
+}
+
+std::string_view to_string(ClientCertificates demand) {
+  constexpr std::array<std::string_view, 3> kNames = {"None", "Optional", "Required"};
+  return kNames.at(static_cast<size_t>(demand));
+}
+
 std::string_view to_string(ConditionStatus status) {
   switch (status) {
     case ConditionStatus::kTrue:

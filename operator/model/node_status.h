@@ -28,7 +28,6 @@ struct ElectorateView {
   bool can_decide = false;  // three voters or more
   bool chosen = false;      // by zone and machine
   bool joint = false;       // the primaries must agree too
-  bool wants_classic = false;
   friend bool operator==(const ElectorateView&, const ElectorateView&) = default;
 };
 
@@ -110,35 +109,31 @@ struct NodeStatus {
   bool loading = false;
   uint64_t keys = 0;
   uint64_t used_memory = 0;  // bytes
-  std::optional<NodeMemory> memory;  // older nodes do not tell
-  std::optional<NodeLoss> last_loss;  // likewise
+  NodeMemory memory;
+  std::optional<NodeLoss> last_loss;
   uint64_t foreign_keys = 0;          // of a primary: keys in slots that another node owns
-  std::string persistence;            // the mode that it runs with, as the spec names it; older nodes do not tell
-  bool takes_ended_voters = false;    // it understands ProofOfDeath::ended_voters
-  bool cancels_migrations = false;
+  std::string persistence;            // the mode that it runs with, as the spec names it
   std::string live_settings;  // their digest; empty: it takes none
   std::string zone;
   std::string machine;
-  bool chooses_voters = false;  // it knows cluster-announce-machine and cluster-voters
-  bool probes_reads = false;    // it knows linearizable-reads
   std::string hash_seed_digest;  // empty: it has no hash-seed
   std::vector<std::string> set_by_clients;
-  std::optional<Millis> clock_skew;  // from the operator's clock; none: the node is older than 0.4.0
+  std::vector<NodeId> settings_differ_from;  // the members at which those settings are not the same
+  Millis clock_skew{0};  // from the operator's clock
   std::string shard_waits;      // why its shard does not answer; empty: it knows of no reason
   std::string intake;  // the state of a restore or an import; empty: none
-  std::optional<Millis> follow_lag;  // none: no import has reached this process, or the node is older than 0.3.0
-  std::optional<Millis> checkpoint_age;  // none: no archiver has reported a checkpoint to this process
+  std::optional<Millis> follow_lag;  // none: no import has reached this process
   std::vector<ArchiverStatus> archivers;
   std::vector<IncompleteReason> incomplete;
   ReplOffset offset;
-  timelines::TimelineHistory history;  // unknown for a node of 0.3.0 or older
+  timelines::TimelineHistory history;
   bool has_foreign_copy = false;       // its data has another root than its shard
   ReplicationLink link = ReplicationLink::kNone;
   bool in_sync = false;  // true for a primary
   std::vector<NodeId> in_sync_replicas;
-  std::optional<std::vector<NodeId>> members;  // of its shard, with `acknowledge replica`
+  std::optional<std::vector<NodeId>> members;  // the in-sync replicas of its shard, if it has such a set
+  std::string acknowledge_fallback;            // why `acknowledge auto` means `primary`; empty: it does not
   DataGeneration generation;  // of the data that it holds
-  DataGeneration base;        // of a primary: the oldest generation of its own that this data continues
   // A primary that came back without the data it held: serves nothing until a replica took over.
   bool awaiting_data = false;
   ElectorateView electorate;

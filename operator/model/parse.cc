@@ -13,7 +13,6 @@
 #include <vector>
 
 #include "node/base/encoding.h"
-#include "operator/model/access_json.h"
 #include "operator/model/crd.h"
 #include "operator/model/fields.h"
 #include "operator/model/schema.h"
@@ -200,6 +199,16 @@ Result<RedisCluster> parse_manifest(std::string_view bytes) {
   auto cluster = cluster_of_document(std::move(document->value));
   if (cluster) return cluster;
   return with_line(cluster.error(), document->lines);
+}
+
+bool names_persistence_mode(std::string_view bytes) {
+  const auto text = utf8_of(bytes);
+  if (!text) return false;
+  auto documents = documents_of(*text);
+  if (!documents) return false;
+  const auto document = the_cluster(without_lists(std::move(*documents)));
+  const json::json_pointer mode("/spec/persistence/mode");
+  return document && document->value.contains(mode) && !document->value.at(mode).is_null();
 }
 
 Result<std::vector<RedisUser>> parse_users(std::string_view bytes) {

@@ -16,10 +16,13 @@ namespace guccho::ops {
 // Errors name the field: "spec.primaries: must be at least 1, is 0".
 Result<RedisCluster> parse_resource(std::string_view text);
 
-// The one RedisCluster of a file as people save it: YAML or JSON as kubectl reads them, in UTF-8 or UTF-16, also in a
+// The one RedisCluster of a file as people save it: YAML or JSON as kubectl reads them, in UTF-8, also in a
 // List or beside objects of other kinds, which are left alone. Errors name line and field: "line 6: spec.primaries:
 // must be ...".
 Result<RedisCluster> parse_manifest(std::string_view bytes);
+
+// Whether the RedisCluster of such a file gives spec.persistence.mode, which parse_manifest() fills in otherwise.
+bool names_persistence_mode(std::string_view bytes);
 
 // The RedisUsers of such a file.
 Result<std::vector<RedisUser>> parse_users(std::string_view bytes);

@@ -29,6 +29,8 @@ struct ObjectKey {
   friend auto operator<=>(const ObjectKey&, const ObjectKey&) = default;
 };
 
+enum class Acknowledge : uint8_t { kAuto, kPrimary, kReplica };
+
 // What a node keeps on its storage. kNone: only nodes.conf; its keys are gone after a restart without a replica.
 enum class PersistenceMode { kNone, kSnapshot, kLog };
 std::string_view to_string(PersistenceMode mode);
@@ -124,8 +126,8 @@ struct RedisClusterSpec {
   LocalSpec local;
   PlacementSpec placement;
   SlotMovesSpec slot_moves;
-  bool acknowledge_replica = false;  // spec.durability.acknowledge
-  bool linearizable_reads = false;   // spec.durability.linearizableReads
+  Acknowledge acknowledge = Acknowledge::kAuto;  // spec.durability.acknowledge
+  bool linearizable_reads = false;               // spec.durability.linearizableReads
   bool disruption_budget = true;  // one for each shard
   UpdateStrategy update_strategy = UpdateStrategy::kRollingUpdate;
   bool allow_pause = false;        // a shard without replicas may restart from its files, and serves nothing meanwhile
@@ -184,7 +186,7 @@ struct NodeSummary {
   std::string zone;
   std::string slots;  // "0-5460", empty for a replica
   bool in_sync = false;
-  std::optional<int> copies = {};  // of a primary with `acknowledge replica`: itself and its members
+  std::optional<int> copies = {};  // of a primary with an in-sync set: itself and those replicas
   bool member = false;
   DataGeneration generation;  // of the data that it held last; 0: none
   // Its last run, as its world names it, and where that was: what a proof of its end is about.
@@ -291,7 +293,7 @@ struct RedisClusterStatus {
   std::string version;
   std::string image;
   bool spread = false;
-  // The image that a pod last served with, and its release. Jobs use them, so that a wrong image stops no backup.
+  // The image that a pod last served with, and its release. Jobs use the image, so that a wrong image stops no backup.
   std::string proven_image;
   std::string proven_version;
   bool ownerless = false;      // by spec.deletionProtection, some objects may lack their owner reference
@@ -300,9 +302,9 @@ struct RedisClusterStatus {
   std::string restarted;       // the last value of RedisCluster::restart that was taken up
   std::optional<int> extra_replica;  // this shard has one more replica for a while, so that it never has one copy
   std::optional<PodMove> pod_move;
-  std::optional<VolumeChange> volumes;  // none: the nodes are no pods, or an older operator wrote the status
+  std::optional<VolumeChange> volumes;  // none: the nodes are no pods
   std::optional<Hibernation> hibernation;
-  std::optional<LiveStatus> live;  // none: the nodes take no live settings
+  std::optional<LiveStatus> live;  // none: not all nodes have had the same live settings yet
   TransfersStatus transfers;
   Tolerance tolerance;
   std::vector<DownShard> shards_down;

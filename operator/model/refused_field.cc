@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include "node/config/fields.h"
-#include "operator/model/releases.h"
 #include "operator/model/render.h"
 
 namespace guccho::ops {
@@ -34,8 +33,7 @@ std::string refused_memory_directive(const RedisClusterSpec& spec) {
 
 std::string refused_field(const RedisCluster& cluster) {
   for (const std::string& refusal :
-       {field_too_new(cluster), refused_memory_quantity(cluster.spec.resources.limits.memory),
-        refused_memory_directive(cluster.spec)}) {
+       {refused_memory_quantity(cluster.spec.resources.limits.memory), refused_memory_directive(cluster.spec)}) {
     if (!refusal.empty()) return refusal;
   }
   return {};

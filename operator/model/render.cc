@@ -10,7 +10,6 @@
 
 #include "node/base/crc.h"
 #include "node/config/live_settings.h"
-#include "operator/model/releases.h"
 
 namespace guccho::ops {
 namespace {
@@ -70,7 +69,7 @@ bool needs_restart(std::string_view directive) {
 
 RedisClusterSpec started_spec(const RedisCluster& cluster) {
   RedisClusterSpec spec = cluster.spec;
-  if (has_live_settings(cluster)) std::erase_if(spec.config, [](const auto& entry) { return !needs_restart(entry.first); });
+  std::erase_if(spec.config, [](const auto& entry) { return !needs_restart(entry.first); });
   return spec;
 }
 
@@ -109,8 +108,8 @@ Directives limit_directives(const RedisClusterSpec& spec) {
 
 namespace {
 
-// Fields that the first release did not have. Left out where they have their default, so that the revision of a spec
-// that it could hold stays the same text: another one would restart every node after an upgrade of the operator.
+// These fields are left out where they have their default, so that the revisions of running nodes stay the same text.
+// Another text would restart every node after an upgrade of the operator.
 std::string later_fields(const RedisClusterSpec& spec) {
   const RedisClusterSpec defaults;
   std::string text;
@@ -146,7 +145,7 @@ std::string revision_of(const RedisCluster& cluster) {
   // A Secret with the name of one that pods mount gives that one another name.
   const std::string& secret = spec.auth.secret_name;
   const bool renames = secret == cluster.key.name + "-auth" || secret == cluster.key.name + "-admin";
-  if (has_live_settings(cluster) && !renames) spec.auth = {};
+  if (!renames) spec.auth = {};
   if (spec.version.empty()) spec.version = cluster.status.version;
   if (spec.image.empty()) spec.image = cluster.status.image;
   spec.placement.spread = spreads_pods(cluster);

@@ -21,17 +21,10 @@ struct KnownRule {
   bool (*holds)(const json& self);
 };
 
-constexpr std::array<KnownRule, 15> kKnownRules = {{
+constexpr std::array<KnownRule, 14> kKnownRules = {{
     {"self.primaries * (1 + self.replicasPerPrimary) <= 1000",
      [](const json& self) {
        return self.at("primaries").get<int64_t>() * (1 + self.at("replicasPerPrimary").get<int64_t>()) <= 1000;
-     }},
-    {"!has(self.durability) || self.durability.acknowledge != 'replica' || "
-     "(self.replicasPerPrimary > 0 && self.primaries + self.replicasPerPrimary > 2)",
-     [](const json& self) {
-       const auto replicas = self.at("replicasPerPrimary").get<int64_t>();
-       return !self.contains("durability") || self.at("durability").at("acknowledge") != "replica" ||
-              (replicas > 0 && self.at("primaries").get<int64_t>() + replicas > 2);
      }},
     {"!has(self.hibernate) || !self.hibernate || (self.persistence.mode != 'none' && "
      "has(self.persistence.storage.size))",
@@ -40,8 +33,11 @@ constexpr std::array<KnownRule, 15> kKnownRules = {{
        return !self.value("hibernate", false) ||
               (persistence.at("mode") != "none" && persistence.at("storage").contains("size"));
      }},
-    {"!has(self.linearizableReads) || !self.linearizableReads || self.acknowledge == 'replica'",
-     [](const json& self) { return !self.value("linearizableReads", false) || self.at("acknowledge") == "replica"; }},
+    {"!has(self.linearizableReads) || !self.linearizableReads || !has(self.acknowledge) || "
+     "self.acknowledge != 'primary'",
+     [](const json& self) {
+       return !self.value("linearizableReads", false) || self.value("acknowledge", "auto") != "primary";
+     }},
     {"!(has(self.secretName) && has(self.passwordFile))",
      [](const json& self) { return !(self.contains("secretName") && self.contains("passwordFile")); }},
     {"!(has(self.passwordSecret) && has(self.passwordFile))",

@@ -265,7 +265,7 @@ class Judge {
     if (pattern.contains("|Gi|")) return ": write a size such as 512Mi, 5Gi or 5G";
     if (pattern.ends_with("m?$")) return ": write cores, such as 2 or 500m";
     if (pattern.starts_with("^[a-z](")) return ": use lower-case letters, digits and '-', and begin with a letter";
-    if (pattern.starts_with("^[0-9]+\\.")) return ": write three numbers, such as 0.1.0";
+    if (pattern.starts_with("^[0-9]+\\.")) return ": write three numbers, such as 1.2.3";
     if (pattern.starts_with("^[0-9a-f:.]")) return ": write an IP address, such as 127.0.0.1";
     return "";
   }

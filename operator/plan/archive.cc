@@ -19,17 +19,14 @@ constexpr Millis kCheckpointJitter{10'000};
 // An archiver reports each second.
 constexpr Millis kOldestReportOfTrouble{15'000};
 
-// Somebody may keep a further archive of the cluster. An archiver of 0.3.0 does not say which one it is.
+// Somebody may keep a further archive of the cluster.
 std::optional<Millis> reported_checkpoint_age(const RedisCluster& cluster, const Observed& observed) {
   const std::string series = archive_series(cluster);
   std::optional<Millis> least;
   const auto consider = [&](std::optional<Millis> age) {
     if (age) least = std::min(least.value_or(Millis::max()), *age);
   };
-  const bool has_reports =
-      std::ranges::any_of(observed.nodes, [](const auto& node) { return !node.second.archivers.empty(); });
   for (const auto& [place, node] : observed.nodes) {
-    if (!has_reports) consider(node.checkpoint_age);
     for (const ArchiverStatus& archiver : node.archivers) {
       if (archiver.series == series) consider(archiver.checkpoint_age);
     }

@@ -144,8 +144,11 @@ std::map<InstanceId, Role> roles_of(const Picture& picture);
 // slots, and each shard is one primary and its replicas. Else the first reason why not.
 std::optional<std::string> not_formed(const Picture& picture);
 std::optional<Hold> unequal_hash_seeds(const Picture& picture);
+std::optional<Hold> unequal_client_settings(const Picture& picture);
 std::optional<Hold> unequal_clocks(const Picture& picture);
 
+// durability.cc: why an acknowledged write is less safe than the spec asks for.
+std::optional<Hold> writes_at_risk(const Picture& picture);
 // The first node that cannot write its data files.
 std::optional<Hold> failing_files(const Picture& picture);
 // set_aside.cc. The member must answer.

@@ -53,23 +53,20 @@ Room wanted_room(const Picture& picture) {
   return {.maxmemory = wanted_maxmemory(picture.desired.spec, limit), .limit = limit};
 }
 
-std::optional<Room> told_room(const Member& member) {
-  const std::optional<NodeMemory>& memory = member.status->memory;
-  return memory ? std::optional(Room{memory->maxmemory, memory->limit}) : std::nullopt;
+Room told_room(const Member& member) {
+  return {member.status->memory.maxmemory, member.status->memory.limit};
 }
 
 Room room_of_shard(const Picture& picture, const Member& primary) {
-  const std::optional<NodeMemory>& memory = primary.status->memory;
-  if (wants_a_cache(picture) && (!memory || memory->evicts_any_key)) return {};
+  if (wants_a_cache(picture) && primary.status->memory.evicts_any_key) return {};
   const std::string revision = revision_of(picture.desired);
   std::vector<const Member*> holders = picture.followers(primary.id);
   std::erase_if(holders, [](const Member* follower) { return !follower->wanted; });
   holders.push_back(&primary);
   std::vector<Room> rooms;
   for (const Member* holder : holders) {
-    const std::optional<Room> told = told_room(*holder);
-    if (told) rooms.push_back(*told);
-    if (!told || !holder->instance || holder->instance->revision != revision) rooms.push_back(wanted_room(picture));
+    rooms.push_back(told_room(*holder));
+    if (!holder->instance || holder->instance->revision != revision) rooms.push_back(wanted_room(picture));
   }
   return std::ranges::min(rooms, {}, &Room::bytes);
 }
@@ -96,7 +93,7 @@ bool has_lowered_maxmemory(const Picture& picture, const Member& member) {
 
 uint64_t bytes_in(const Member& owner, const SlotSet& slots) {
   const NodeStatus& status = *owner.status;
-  const size_t told = status.memory ? status.memory->slot_bytes.size() : 0;
+  const size_t told = status.memory.slot_bytes.size();
   size_t owned = 0;
   size_t chosen = 0;
   uint64_t bytes = 0;
@@ -104,7 +101,7 @@ uint64_t bytes_in(const Member& owner, const SlotSet& slots) {
     for (uint32_t slot = range.first.value; slot <= range.last.value; ++slot, ++owned) {
       if (!slots.contains(Slot(static_cast<uint16_t>(slot)))) continue;
       ++chosen;
-      if (owned < told) bytes += status.memory->slot_bytes[owned];
+      if (owned < told) bytes += status.memory.slot_bytes[owned];
     }
   }
   return told == owned || owned == 0 ? bytes : status.used_memory * chosen / owned;

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 
 #include "operator/plan/picture.h"
@@ -25,8 +24,8 @@ struct Room {
 
 // Of a node that starts by the present spec.
 Room wanted_room(const Picture& picture);
-// As a node that answers tells it. Nothing: it is an older one.
-std::optional<Room> told_room(const Member& member);
+// As a node that answers tells it.
+Room told_room(const Member& member);
 // The smallest of the nodes that hold this primary's data, now or after a pending rollout. Unbounded for a cache.
 Room room_of_shard(const Picture& picture, const Member& primary);
 
@@ -36,7 +35,7 @@ bool wants_a_cache(const Picture& picture);
 // The operator lowered the maxmemory of this run of the node.
 bool has_lowered_maxmemory(const Picture& picture, const Member& member);
 
-// The data in these slots of an owner that answers. An older node's slots count as equal.
+// The data in these slots of an owner that answers.
 uint64_t bytes_in(const Member& owner, const SlotSet& slots);
 
 std::string mib_text(uint64_t bytes);  // "75.0 MiB"

@@ -13,7 +13,7 @@ namespace guccho::ops {
 std::optional<Hold> unequal_clocks(const Picture& picture) {
   std::vector<std::pair<Millis, std::string>> clocks;
   for (const Member& member : picture.members) {
-    if (member.answers() && member.status->clock_skew) clocks.emplace_back(*member.status->clock_skew, member.str());
+    if (member.answers()) clocks.emplace_back(member.status->clock_skew, member.str());
   }
   std::ranges::sort(clocks);
   if (clocks.empty() || clocks.back().first - clocks.front().first <= kMostClockSkew) return std::nullopt;

@@ -21,13 +21,13 @@ bool weigh(const Party& party, std::vector<uint64_t>& bytes) {
   SlotSet untold = party.slots;
   untold -= told;
   if (!untold.empty()) return false;
-  // An older node's slots count as equal.
+  // If the answer has a wrong number of sizes, the slots count as equal.
   const size_t count = told.size();
-  const bool exact = status.memory && status.memory->slot_bytes.size() == count;
+  const bool exact = status.memory.slot_bytes.size() == count;
   size_t index = 0;
   told.for_each([&](Slot slot) {
     if (party.slots.contains(slot)) {
-      bytes[slot.value] = exact ? status.memory->slot_bytes[index] : status.used_memory / count;
+      bytes[slot.value] = exact ? status.memory.slot_bytes[index] : status.used_memory / count;
     }
     ++index;
   });

@@ -21,6 +21,24 @@ std::optional<std::string> unacquainted(const Picture& picture) {
   return std::nullopt;
 }
 
+// The nodes are not asked at the same moment. A replica may have answered before it won an election, and its primary
+// after it gave the slots up. The former primary then knows a newer epoch of the winner than the winner has reported.
+std::optional<std::string> outdated_answer(const Picture& picture) {
+  for (const Member& owner : picture.members) {
+    if (!owner.answers()) continue;
+    for (const Member* viewer : picture.knowing(owner.id)) {
+      const PeerView* seen = picture.seen_by(*viewer, owner);
+      if (seen == nullptr || seen->config_epoch <= owner.status->config_epoch) continue;
+      SlotSet claimed = SlotSet::of(seen->slots);
+      claimed &= picture.unowned();
+      if (claimed.empty()) continue;
+      return fmt::format("{} sees {} as the owner of slots {}, which {} has not confirmed yet", viewer->str(),
+                         owner.str(), claimed.str(), owner.str());
+    }
+  }
+  return std::nullopt;
+}
+
 // Who takes a shard's unowned slots: its primary, or in a new shard the node in place 0.
 const Member* taker_of(const Picture& picture, int shard) {
   if (const Member* primary = picture.primary_of(shard)) return primary->usable() ? primary : nullptr;
@@ -54,6 +72,7 @@ void assign_slots(const Picture& picture, Draft& draft) {
   // A silent node may own what the others show as free, so silence anywhere is a reason to wait.
   if (const std::string silence = first_unheard(picture); !silence.empty()) return draft.hold("NodeSilent", silence);
   if (const auto reason = unacquainted(picture)) return draft.hold("NotAcquainted", *reason);
+  if (const auto reason = outdated_answer(picture)) return draft.hold("ViewsDiffer", *reason);
   const std::vector<SlotSet> shares = divide_free(unowned, picture.slots_of_shards());
   for (int shard = 0; shard < picture.shards; ++shard) {
     const SlotSet& free = shares[static_cast<size_t>(shard)];
@@ -66,8 +85,8 @@ void assign_slots(const Picture& picture, Draft& draft) {
     const ConfigEpoch epoch(taker->status->config_epoch.value == 0 ? static_cast<uint64_t>(shard) + 1 : 0);
     draft.add(AssignSlots{taker->at(), free.ranges(), epoch});
     if (picture.formed_before) {
-      const Hold what{"SlotsWithoutOwner",
-                      fmt::format("nobody held slots {} any more; {} took them without data", free.str(), taker->str())};
+      const Hold what{"SlotsWithoutOwner", fmt::format("nobody held slots {} any more; {} took them without data",
+                                                       free.str(), taker->str())};
       draft.losses.push_back({shard, what, taker->status->keys});
       draft.data_lost =
           Hold{what.name, fmt::format("nobody held slots {} any more; empty nodes took them", unowned.str())};

@@ -1,7 +1,6 @@
 // A SCAN cursor is a position in hash order, so it means the same only on nodes with the same hash-seed.
 #include <fmt/format.h>
 
-#include "operator/model/releases.h"
 #include "operator/plan/behaviours.h"
 
 namespace guccho::ops {
@@ -12,11 +11,6 @@ std::optional<Hold> unequal_hash_seeds(const Picture& picture) {
   for (const Member& member : picture.members) {
     if (!member.answers()) continue;
     const std::string& digest = member.status->hash_seed_digest;
-    if (!digest.empty() && !runs_at_least(picture.desired, kFirstSeededRelease)) {
-      return Hold{"EarlierRelease",
-                  fmt::format("nodes before {} ignore the cluster's hash-seed. {} until all nodes run one release",
-                              kFirstSeededRelease, kEffect)};
-    }
     if (first == nullptr) first = &member;
     if (digest == first->status->hash_seed_digest) continue;
     return Hold{"SeedsDiffer", fmt::format("{} and {} have different hash seeds. {}. If no rollout is under way, set "

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <ranges>
 
 #include "node/timelines/comparison.h"
 #include "node/timelines/history_text.h"
@@ -57,17 +58,14 @@ std::optional<NodeLoss> told_loss(const Picture& picture, const Member& member, 
   return picture.formed_before && now - loss->at < kDataLostShown ? loss : std::nullopt;
 }
 
-// Older nodes tell of no loss. A primary that still owns its slots shows one by data that does not continue what it
-// held.
-std::optional<NodeLoss> inferred_loss(const Picture& picture, const Member& member, UnixMillis now) {
-  const NodeStatus& status = *member.status;
-  if (status.role != Role::kPrimary || status.awaiting_data || !picture.owns_slots(member.id)) return std::nullopt;
-  const NodeSummary* before = picture.remembered(member.id);
-  const bool was_owner = before && before->role == Role::kPrimary && !before->slots.empty();
-  if (!was_owner || before->generation.value == 0 || status.base <= before->generation) return std::nullopt;
-  const bool from_files = picture.desired.spec.persistence.mode != PersistenceMode::kNone && status.keys != 0;
-  return NodeLoss{.kind = from_files ? NodeLoss::Kind::kRestartedFromFiles : NodeLoss::Kind::kRestartedEmpty,
-                  .at = now};
+// Whether another node was elected since the operator's last look, and this node after it. Each began a timeline. This
+// node then has the other one's data instead of its own last writes, and a loss in that failover is the other's to
+// tell.
+bool has_followed_another(const timelines::TimelineHistory& seen, const timelines::TimelineHistory& served) {
+  const timelines::Comparison found = timelines::compare(seen, served);
+  const auto is_after_fork = [&](const timelines::Timeline& timeline) { return timeline.start >= found.fork; };
+  return found.has_common_past() && served.epoch > seen.epoch &&
+         std::ranges::count_if(served.timelines | std::views::drop(1), is_after_fork) >= 2;
 }
 
 // If a volume has returned from a snapshot, only the operator may know of the later writes. The node may have got them
@@ -82,7 +80,7 @@ std::optional<NodeLoss> loss_by_rollback(const Picture& picture, const Member& m
   const bool lacks_write = timelines::compare(seen, served).has_common_past()
                                ? timelines::bytes_only_in(seen, served) > 0
                                : served.timelines.front().start < seen.last_write;
-  if (!lacks_write) return std::nullopt;
+  if (!lacks_write || has_followed_another(seen, served)) return std::nullopt;
   return NodeLoss{.kind = NodeLoss::Kind::kRestartedFromFiles, .at = now};
 }
 
@@ -136,7 +134,6 @@ std::vector<ShardLoss> losses_of(const Picture& picture, const Draft& draft, Uni
   for (const Member& member : picture.members) {
     if (!member.answers() || had_nothing_to_lose(picture, member.place.shard)) continue;
     std::optional<NodeLoss> loss = told_loss(picture, member, now);
-    if (!loss) loss = inferred_loss(picture, member, now);
     if (!loss) loss = loss_by_rollback(picture, member, now);
     if (!loss) loss = loss_by_new_root(picture, member, now);
     if (loss)

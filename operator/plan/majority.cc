@@ -83,7 +83,7 @@ std::optional<Order> order_for(const Picture& picture, const Voters& voters) {
 }
 
 // Why the operator leaves the order to a person. A silent node may have been elected, and may serve with others.
-std::string doubt_about(const Picture& picture, const Voters& voters, const Order& order) {
+std::string doubt_about(const Picture& picture, const Voters& voters) {
   for (const Death& death : voters.ended) {
     if (!death.presumed) continue;
     return fmt::format("the Node of {} was deleted, and its machine may still run",
@@ -94,10 +94,7 @@ std::string doubt_about(const Picture& picture, const Voters& voters, const Orde
     const auto death = death_of(picture, node.id);
     if (!death || death->presumed) return picture.words.node(node.id) + " does not answer, and may still run";
   }
-  // Only a node that has timeline histories also counts forgotten voters as ended.
-  const NodeStatus& status = *order.to->status;
-  const bool counts_enough = status.history.is_known() || voters.lack_majority_without(voters.ended.size());
-  return status.takes_ended_voters && counts_enough ? "" : order.to->str() + " is of an older release";
+  return "";
 }
 
 // The cluster may have been down for long before this voter ended, so each voter gets its own time.
@@ -129,7 +126,9 @@ void ask_a_person(const Picture& picture, const Voters& voters, const Member& to
       commands += picture.words.command_for_all(to.place, "CLUSTER FORGET " + death.proof.node.str()) + "; ";
     }
   }
-  commands += picture.words.command(to.place, "CLUSTER FAILOVER TAKEOVER");
+  // Without a majority, nobody can confirm that a replica is in sync.
+  commands += picture.words.command(
+      to.place, picture.owns_slots(to.id) ? "CLUSTER FAILOVER TAKEOVER" : "CLUSTER FAILOVER TAKEOVER ACCEPT-LOSS");
   draft.hold("VotersLost", fmt::format("too few of {} voters are left to elect anybody, and {}. Once you know that the "
                                        "others have stopped: {}",
                                        voters.total, doubt, commands));
@@ -165,7 +164,7 @@ bool replace_lost_majority(const Picture& picture, Draft& draft, UnixMillis now)
   if (!voters.lack_majority_without(voters.ended.size() + voters.forgotten.size())) return false;
   const auto order = order_for(picture, voters);
   if (!order) return true;
-  const std::string doubt = doubt_about(picture, voters, *order);
+  const std::string doubt = doubt_about(picture, voters);
   draft.majority_order_due = doubt.empty();
   if (!has_waited(picture, voters, *order, now)) return true;
   if (doubt.empty()) {

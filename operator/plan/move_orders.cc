@@ -17,8 +17,6 @@ namespace {
 constexpr uint64_t kOrderBytes = uint64_t{256} << 20;
 // Under a rate limit the status still shows progress this often.
 constexpr uint64_t kOrderSeconds = 10;
-// An older node cannot cancel an order, so its orders must end soon by themselves.
-constexpr OrderLimit kOlderNode{.slots = 512, .bytes = uint64_t{64} << 20};
 
 constexpr Millis kFirstPause{500};
 constexpr Millis kLongestPause = std::chrono::minutes(5);
@@ -127,13 +125,11 @@ uint64_t wanted_rate(const Picture& picture) {
   return static_cast<uint64_t>((quantity_millis(quantity) + 999) / 1000);
 }
 
-OrderLimit order_limit(const Picture& picture, const Member& source, const Member& target) {
+uint64_t order_limit(const Picture& picture, const Member& target) {
   // Before each switch, the target and its replicas write a whole snapshot.
-  if (source.status->cancels_migrations && target.status->persistence == to_string(PersistenceMode::kSnapshot))
-    return {};
-  OrderLimit limit = source.status->cancels_migrations ? OrderLimit{.bytes = kOrderBytes} : kOlderNode;
-  if (const uint64_t rate = wanted_rate(picture); rate != 0) limit.bytes = std::min(limit.bytes, rate * kOrderSeconds);
-  return limit;
+  if (target.status->persistence == to_string(PersistenceMode::kSnapshot)) return UINT64_MAX;
+  const uint64_t rate = wanted_rate(picture);
+  return rate == 0 ? kOrderBytes : std::min(kOrderBytes, rate * kOrderSeconds);
 }
 
 void order_move(const Picture& picture, const Member& source, const Member& target, const SlotSet& slots,

@@ -8,11 +8,8 @@
 
 namespace guccho::ops {
 
-struct OrderLimit {
-  size_t slots = kSlotCount;
-  uint64_t bytes = UINT64_MAX;  // a single slot may exceed it
-};
-OrderLimit order_limit(const Picture& picture, const Member& source, const Member& target);
+// The most bytes of one order. A single slot may exceed them.
+uint64_t order_limit(const Picture& picture, const Member& target);
 
 // Adds the step, and notes the order for the status.
 void order_move(const Picture& picture, const Member& source, const Member& target, const SlotSet& slots, Draft& draft);

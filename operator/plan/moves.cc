@@ -178,11 +178,11 @@ void Mover::order_moves() {
 
 // The most slots that keep to the order's limit and to the target's room, and at least one.
 SlotSet Mover::next_order(const Party& giver, const Party& taker) const {
-  const OrderLimit limit = order_limit(picture_, *giver.member, *taker.member);
-  SlotSet slots = division_.choose(giver, taker, open_, limit.slots);
+  const uint64_t limit = order_limit(picture_, *taker.member);
+  SlotSet slots = division_.choose(giver, taker, open_, kSlotCount);
   if (slots.empty()) return slots;
   const uint64_t room = room_of_shard(picture_, *taker.member).bytes();
-  const uint64_t most_bytes = std::min(limit.bytes, room - std::min(room, taker.member->status->used_memory));
+  const uint64_t most_bytes = std::min(limit, room - std::min(room, taker.member->status->used_memory));
   if (bytes_in(*giver.member, slots) <= most_bytes) return slots;
   size_t fitting = 1;
   for (size_t too_many = slots.size(); fitting + 1 < too_many;) {
@@ -223,7 +223,7 @@ void Mover::cancel_outdated_orders() {
     const bool judged = division_.unweighed() == nullptr || target == nullptr || !target->stays;
     const bool unwanted = judged && slots_wanted_by(order) * 2 < running->slots_left();
     const bool other_rate = order.bytes_per_second != wanted_rate(picture_) && running->waits_for.empty();
-    if (source.status->cancels_migrations && (unwanted || other_rate)) {
+    if (unwanted || other_rate) {
       draft_.add(CancelMove{source.at(), order.target, order.id});
     }
   }
@@ -290,6 +290,12 @@ std::optional<Obstacle> Mover::unfit_to_take(const Party& party) const {
       if (picture_.knows(other, member) && picture_.knows(member, other)) continue;
       return Obstacle{{"NotAcquainted", fmt::format("{} and {} do not know each other yet", other.str(), member.str())},
                       true};
+    }
+    // Its first slots may make it a voter, and a voter elects no successor of a primary that it does not know.
+    for (const auto& [owner, slots] : picture_.owned()) {
+      if (owner == member.id || picture_.seen_by(member, owner) != nullptr) continue;
+      return Obstacle{
+          {"NotAcquainted", fmt::format("{} does not know {} yet", member.str(), picture_.words.node(owner))}, true};
     }
   }
   if (member.joining && picture_.observed.settings.shards_without_address.contains(member.place.shard)) {

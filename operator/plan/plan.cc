@@ -9,6 +9,7 @@
 #include "operator/plan/archive.h"
 #include "operator/plan/behaviours.h"
 #include "operator/plan/hibernation.h"
+#include "operator/plan/old_release.h"
 #include "operator/plan/volumes.h"
 
 namespace guccho::ops {
@@ -46,6 +47,7 @@ Millis wait_for(const Plan& plan, const Picture& picture) {
 }  // namespace
 
 Plan plan(const Observed& observed, const RedisCluster& desired, UnixMillis now) {
+  if (auto refusal = plan_for_old_release(observed, desired, now)) return std::move(*refusal);
   const Picture picture(observed, desired);
   Draft draft;
   draft.extra_replica = desired.status.extra_replica;
@@ -90,6 +92,7 @@ Plan plan(const Observed& observed, const RedisCluster& desired, UnixMillis now)
   for (const Trouble& trouble : observed.world.troubles) draft.hold(trouble.reason, trouble.message);
   if (const auto failing = failing_files(picture)) draft.hold(failing->name, failing->message);
   if (const auto seeds = unequal_hash_seeds(picture)) draft.hold(seeds->name, seeds->message);
+  if (const auto settings = unequal_client_settings(picture)) draft.hold(settings->name, settings->message);
   if (const auto clocks = unequal_clocks(picture)) draft.hold(clocks->name, clocks->message);
   out.status = make_status(picture, draft, now);
   out.news = news_of(picture, out.status);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "operator/model/releases.h"
 #include "operator/plan/behaviours.h"
 #include "operator/plan/death.h"
 #include "operator/plan/voters.h"
@@ -64,6 +65,22 @@ bool looks_elsewhere(const Picture& picture, const Member& viewer, const Member&
   if (!peer || peer->linked || !other.instance) return false;
   const Endpoints& real = other.instance->endpoints;
   return peer->host != real.host || peer->port != real.port || peer->bus_port != real.bus_port;
+}
+
+// A node of 0.5.0 cannot prove the secret of the bus. Later nodes admit it only after a Meet at one of them.
+bool must_admit(const Member& member, const Member& other) {
+  const auto lacks_proof = [](const Member& each) {
+    const auto numbers = version_numbers(each.status->version);
+    return numbers && *numbers < VersionNumbers{0, 6, 0};
+  };
+  return lacks_proof(other) && !lacks_proof(member);
+}
+
+// The other may have been rolled back, so that the viewer refuses its messages. A certificate would admit it.
+bool may_refuse(const Picture& picture, const Member& viewer, const Member& other) {
+  const PeerView* peer = picture.seen_by(viewer, other);
+  const bool has_certificates = picture.memory.live && picture.memory.live->node_tls != NodeTls::kNone;
+  return peer && (peer->suspected || peer->failed) && !has_certificates && must_admit(viewer, other);
 }
 
 // A replica that serves another shard may come home only while it is not needed there.
@@ -218,12 +235,13 @@ void introduce(const Picture& picture, Draft& draft) {
                           awaits_recovery(picture, other) || has_known_follower(picture, other);
       if (!needed || !may_meet(picture, other) || other.place == viewer.place || !other.instance) continue;
       const bool stranger = &viewer == hub ? !acquainted(picture, viewer, other) : cut_off(picture, *hub, viewer, other);
-      if (!stranger && !looks_elsewhere(picture, viewer, other)) continue;
+      if (!stranger && !looks_elsewhere(picture, viewer, other) && !may_refuse(picture, viewer, other)) continue;
       if (is_large && stranger && &viewer != hub && ++beside_gossip > kMostMeetsBesideGossip) continue;
       if (const auto reason = foreign(picture, other)) {
         draft.hold("ForeignNode", *reason);
       } else if (meets++ < kMaxMeets) {
-        draft.add(Meet{viewer.at(), other.at()});
+        const Step meet = must_admit(other, viewer) ? Meet{other.at(), viewer.at()} : Meet{viewer.at(), other.at()};
+        if (std::ranges::count(draft.steps, meet) == 0) draft.add(meet);
       }
     }
   }

@@ -9,7 +9,6 @@
 #include <set>
 #include <utility>
 
-#include "operator/model/releases.h"
 #include "operator/plan/behaviours.h"
 #include "operator/plan/canary.h"
 #include "operator/plan/death.h"
@@ -21,20 +20,9 @@
 namespace guccho::ops {
 namespace {
 
-bool is_partly(std::string_view revision, std::string_view wanted) {
-  return revision.size() > wanted.size() && revision.starts_with(wanted) && revision[wanted.size()] == '+';
-}
-
 Restart renewal_of(const Picture& picture, const Member& member, const std::string& revision) {
   const Restart::Why why = runs_revision(member, revision) ? Restart::Why::kAsked : Restart::Why::kRollout;
   return restart_of(picture, member, revision, why);
-}
-
-// Before a rollback to an older release, settings_keeper.cc sets `cluster-voters classic` on every node.
-bool restores_classic_voters(const Picture& picture) {
-  const RedisCluster& cluster = picture.desired;
-  return !runs_at_least(cluster, kFirstHealingRelease) && !cluster.spec.config.contains("cluster-voters") &&
-         std::ranges::all_of(picture.observed.nodes, [](const auto& node) { return node.second.chooses_voters; });
 }
 
 size_t most_parallel_restarts(const Picture& picture) {
@@ -66,7 +54,6 @@ std::optional<std::string> unrest(const Picture& picture, const Rollout& rollout
     const NodeStatus& status = *member.status;
     const bool moves = !status.migrating.empty() || !status.importing.empty() || picture.migrates(member.id);
     if (moves && !draft.in_stuck_move.contains(member.id)) return member.str() + " moves slots";
-    if (status.electorate.chosen && restores_classic_voters(picture)) return member.str() + " still has chosen voters";
     if (status.awaiting_data) return member.str() + " waits for the node that has its data";
     if (!member.wanted || picture.owns_slots(member.id)) continue;
     // A new shard's primary has no slots yet, and may get none before the rollout has brought it more memory.
@@ -98,7 +85,7 @@ void give_revision(const Picture& picture, const Rollout& rollout, const CanaryT
   const auto is_wanted = [&](const auto& entry) { return entry.second == rollout.revision; };
   if (trial.is_open() && (trial.canary() != nullptr || std::ranges::any_of(templates, is_wanted))) return;
   for (const auto& [shard, given] : templates) {
-    if (given == rollout.revision || is_partly(given, rollout.revision)) continue;
+    if (given == rollout.revision) continue;
     const auto has_member = [&, number = shard](const auto& matches) {
       return std::ranges::any_of(picture.members, [&](const Member& member) {
         return member.place.shard == number && member.instance && matches(member);
@@ -130,7 +117,7 @@ void add_replica_for(const Picture& picture, int shard, const std::string& revis
   const auto given = world.revisions.find(shard);
   if (extra_replica_leaves(picture, shard)) {
     draft.rollout_waits = "a replica that is no longer needed leaves first";
-  } else if (given != world.revisions.end() && given->second != revision && !is_partly(given->second, revision)) {
+  } else if (given != world.revisions.end() && given->second != revision) {
     draft.add(EnsureShard{shard, picture.size, revision});
   } else {
     draft.extra_replica = shard;
@@ -292,7 +279,7 @@ std::string places(const std::vector<const Member*>& members) {
 }  // namespace
 
 bool runs_revision(const Member& member, const std::string& revision) {
-  return member.instance->revision == revision || is_partly(member.instance->revision, revision);
+  return member.instance->revision == revision;
 }
 
 bool crashed_lately(const Picture& picture, const Member& member) {
@@ -326,7 +313,7 @@ Restart restart_of(const Picture& picture, const Member& member, const std::stri
 }
 
 Rollout rollout_of(const Picture& picture) {
-  Rollout out{.revision = revision_of(picture.desired), .total = 0, .behind = {}, .partly = {}};
+  Rollout out{.revision = revision_of(picture.desired), .total = 0, .behind = {}};
   for (const Member& member : picture.members) {
     if (!member.wanted || !member.instance) continue;
     ++out.total;
@@ -334,8 +321,6 @@ Rollout rollout_of(const Picture& picture) {
     if (member.instance->revision.empty() || member.instance->absent) continue;
     if (!runs_revision(member, out.revision) || picture.restart_asked(member)) {
       out.behind.push_back(&member);
-    } else if (member.instance->revision != out.revision) {
-      out.partly.push_back(&member);
     }
   }
   return out;
@@ -350,12 +335,7 @@ void roll_out(const Picture& picture, Draft& draft) {
 
 std::optional<Hold> rollout_pending(const Picture& picture, const Draft& draft) {
   const Rollout rollout = rollout_of(picture);
-  if (rollout.behind.empty() && rollout.partly.empty()) return std::nullopt;
-  if (rollout.behind.empty()) {
-    const std::string missing = rollout.partly.front()->instance->revision.substr(rollout.revision.size() + 1);
-    return Hold{"WaitsForStop", fmt::format("{} run the spec, but for a part that changes only when no node runs ({})",
-                                            places(rollout.partly), missing)};
-  }
+  if (rollout.behind.empty()) return std::nullopt;
   std::string progress =
       fmt::format("{} of {} {}", rollout.total - static_cast<int>(rollout.behind.size()), rollout.total,
                   changes_resources(rollout) ? "have the new resources" : "restarted");

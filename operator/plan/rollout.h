@@ -14,9 +14,6 @@ struct Rollout {
   std::string revision;               // what every place shall run
   int total = 0;                      // places that stay and exist
   std::vector<const Member*> behind;  // of those: run another one, or a person asked for their restart
-  // Run it as far as their world could give it while others run: the name of its revision goes on with "+" and what is
-  // missing. A restart would not change that.
-  std::vector<const Member*> partly;
 };
 Rollout rollout_of(const Picture& picture);
 

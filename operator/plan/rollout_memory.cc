@@ -19,10 +19,8 @@ bool clearly_exceeds(uint64_t used, const Room& room) {
   return used > room.bytes() && used - room.bytes() > room.bytes() / 32;
 }
 
-// An older node does not tell its room. If it holds more than the new room, it has more.
 bool loses_room(const Member& holder, const Room& wanted) {
-  const std::optional<Room> told = told_room(holder);
-  return told ? wanted.bytes() < told->bytes() : clearly_exceeds(holder.status->used_memory, wanted);
+  return wanted.bytes() < told_room(holder).bytes();
 }
 
 // For the shard of each of these: its primary or, while that is silent, the node that holds most.
@@ -49,10 +47,11 @@ void restore_maxmemory(const Picture& picture, const Rollout& rollout, const Roo
   for (const Member& member : picture.members) {
     if (!member.usable() || !member.wanted || !has_lowered_maxmemory(picture, member)) continue;
     if (std::ranges::find(rollout.behind, &member) != rollout.behind.end()) continue;
-    const std::optional<Room> told = told_room(member);
-    const bool restored = told && told->maxmemory == wanted.maxmemory;
-    if (!restored) draft.add(SetMaxmemory{member.at(), wanted.maxmemory, wanted_policy(picture)});
-    if (restored || !told) draft.maxmemory_lowered[member.id] = false;
+    if (told_room(member).maxmemory == wanted.maxmemory) {
+      draft.maxmemory_lowered[member.id] = false;
+    } else {
+      draft.add(SetMaxmemory{member.at(), wanted.maxmemory, wanted_policy(picture)});
+    }
   }
 }
 

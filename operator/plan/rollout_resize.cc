@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <map>
 
-#include "operator/model/releases.h"
 #include "operator/plan/canary.h"
 #include "operator/plan/rollout.h"
 
@@ -20,8 +19,7 @@ constexpr uint64_t kLargestPage = 64 << 10;
 bool has_seen_limit(const Picture& picture, const Member& member) {
   // With this directive the node tells the smaller of two limits.
   if (picture.desired.spec.config.contains("memory-limit")) return true;
-  const std::optional<NodeMemory>& memory = member.status->memory;
-  return memory && memory->limit + kLargestPage > picture.observed.world.memory_limit;
+  return member.status->memory.limit + kLargestPage > picture.observed.world.memory_limit;
 }
 
 bool is_resized(const Picture& picture, const Member& member) {
@@ -32,9 +30,6 @@ bool is_resized(const Picture& picture, const Member& member) {
 std::string obstacle_of(const Picture& picture, const Member& member) {
   const Resizing& resizing = member.instance->resizing;
   if (resizing.state == Resizing::State::kImpossible) return resizing.obstacle;
-  if (version_numbers(member.status->version) < version_numbers(kFirstHealingRelease)) {
-    return fmt::format("the maxmemory of a node before {} follows no resize", kFirstHealingRelease);
-  }
   const bool overdue = resizing.began && picture.observed.world.at - *resizing.began >= kResizeTime;
   return overdue && !is_resized(picture, member) ? "its resize has not ended within a minute" : "";
 }

@@ -1,6 +1,6 @@
 // Primaries vote. If one machine has so many of them that the others are no majority, its end leaves nobody who can
 // elect their replicas: then primaries hand their role to replicas on other machines. Chosen voters do not need that,
-// but it still spreads the load, and the primaries vote again when an older or foreign node joins.
+// but it still spreads the load, and the primaries vote again when a foreign node joins.
 #include "operator/plan/spread.h"
 
 #include <fmt/format.h>

@@ -4,12 +4,9 @@
 #include <algorithm>
 #include <array>
 
-#include "operator/model/releases.h"
-
 namespace guccho::ops {
 namespace {
 
-constexpr VersionNumbers kFirstWithLag = {0, 3, 0};
 // Marks and their states, the worst first.
 constexpr std::array<std::pair<const char*, const char*>, 4> kStandbyStates = {
     {{"copying", "Copying"}, {"halted", "Halted"}, {"following", "Following"}, {"complete", "Complete"}}};
@@ -28,7 +25,7 @@ std::optional<int64_t> lag_seconds_of(const Observed& observed) {
     for (const SlotRange& range : node.slots) slots += size_t{1} + range.last.value - range.first.value;
   }
   if (slots >= kSlotCount) return std::chrono::floor<std::chrono::seconds>(longest).count();
-  return observed.world.transfers ? observed.world.transfers->lag_seconds : std::nullopt;
+  return std::nullopt;
 }
 
 }  // namespace
@@ -47,9 +44,7 @@ std::optional<StandbyStatus> standby_of(const Observed& observed) {
 }
 
 bool is_abandoned_copy(const Observed& observed) {
-  const auto has_no_import = [](const auto& node) {
-    return version_numbers(node.second.version) >= kFirstWithLag && !node.second.follow_lag;
-  };
+  const auto has_no_import = [](const auto& node) { return !node.second.follow_lag; };
   return observed.nodes.size() == observed.world.instances.size() && standby_of(observed) &&
          std::ranges::all_of(observed.nodes, has_no_import);
 }

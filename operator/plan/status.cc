@@ -86,11 +86,14 @@ class StatusMaker {
     if (const auto failing = failing_files(picture_)) put("PersistenceFailing", true, *failing);
     if (const auto use = cross_slot_use(picture_)) put("CrossSlotCommands", true, *use);
     if (const auto seeds = unequal_hash_seeds(picture_)) put("HashSeedMismatch", true, *seeds);
+    if (const auto settings = unequal_client_settings(picture_)) put("SettingsDiffer", true, *settings);
     if (const auto clocks = unequal_clocks(picture_)) put("ClockSkew", true, *clocks);
     if (const auto lasting = lasting_reason(picture_)) put("NodeIncomplete", true, *lasting);
     put_foreign_keys();
     if (const auto kept = copies_set_aside(picture_)) put("CopySetAside", true, *kept);
-    put_one_copy();
+    // Each start, rollout and scale-out leaves a primary alone for a moment.
+    if (picture_.size > 1 && (!progress || picture_.desired.spec.acknowledge == Acknowledge::kReplica)) put_one_copy();
+    if (const auto risk = writes_at_risk(picture_)) put("WritesAtRisk", true, *risk);
     if (!out_.shards_down.empty()) put("ShardDown", true, describe_down_shards(out_.shards_down));
     put_moves(picture_, draft_, now_, out_);
     put_change(formed, unready ? unready : unfilled && !progress ? unfilled : degraded, progress);

@@ -38,7 +38,10 @@ constexpr KnownWait kKnownWaits[] = {
     {"VoterInDoubt", "needs the vote of a primary that a failed replica may have replaced", Remedy::kForget},
     {"ClaimOpen", "has lost its primary during a slot move that cannot be decided", Remedy::kForget},
     {"MoveUndecided", "has offered slots, and the voters cannot decide on them", Remedy::kForget},
-    {"RosterUnconfirmed", "holds its replies until a majority confirms its in-sync replicas", Remedy::kForget},
+    {"NoLease", "may have been replaced, since the voters grant it no lease", Remedy::kForget},
+    {"StateNotSaved", "cannot write its state file", Remedy::kInspect},
+    {"AofNotWritten", "has no replica on another machine, and cannot sync its AOF", Remedy::kInspect},
+    {"RosterUnconfirmed", "holds its replies until the voters confirm its in-sync replicas", Remedy::kForget},
 };
 
 const KnownWait& wait_of(const Member& member) {

@@ -92,7 +92,7 @@ void note_runs(const Picture& picture, const Draft& draft, const Member& member,
 
 NodeSummary summary_of(const Picture& picture, const Draft& draft, const Member& member, UnixMillis now) {
   const NodeSummary* before = picture.remembered(member.id);
-  // While it waits for the node that has its data, its own generation stays: only that tells a loss.
+  // While it waits for the node that has its data, its own generation stays.
   const bool keep = member.status->awaiting_data && before != nullptr;
   NodeSummary out;
   out.id = member.id;

@@ -16,6 +16,9 @@ namespace {
 // The operator forces a replica in sync only after Ready has been False for this long: the nodes elect first.
 constexpr Millis kElectionTime{5000};
 
+// Without files, a primary that restarts brings back only the knowledge whether its replica was in sync.
+constexpr Millis kWaitWithoutFiles{5000};
+
 bool votes_decide(const Picture& picture, const NodeId& owner) {
   return std::ranges::any_of(picture.followers(owner), [&](const Member* follower) {
     return follower->status->electorate.can_decide && !is_left_behind(picture, *follower);
@@ -59,6 +62,17 @@ bool needs_force(const Picture& picture, const Death& death, const Member& heir,
   return last_copy || std::ranges::any_of(picture.memory.losses, [&](const ShardLoss& loss) {
            return loss.reason == kMajorityLost && loss.time >= ready->last_transition;
          });
+}
+
+// Of two voters, the primary alone drops its replica, and then acknowledges writes that only it has. So the replica
+// cannot know that it is still in sync. The primary's next process knows, and hands its role over by a vote.
+bool awaits_primary(const Picture& picture, const Death& death, const Member& heir, UnixMillis now) {
+  if (!heir.status->members) return false;
+  if (picture.by_id(death.proof.node) != nullptr) return true;
+  if (death.data_gone) return false;
+  if (picture.desired.spec.persistence.mode != PersistenceMode::kNone) return true;
+  const NodeSummary* before = picture.remembered(death.proof.node);
+  return before != nullptr && now - before->end_noticed.value_or(now) < kWaitWithoutFiles;
 }
 
 }  // namespace
@@ -117,6 +131,9 @@ void take_over(const Picture& picture, Draft& draft, UnixMillis now) {
     const Member* heir = heir_of(picture, *death);
     if (votes_decide(picture, owner)) {
       if (heir && needs_force(picture, *death, *heir, now)) promote(picture, *death, *heir, FailoverMode::kForce, draft);
+    } else if (heir && awaits_primary(picture, *death, *heir, now)) {
+      draft.hold("AwaitsPrimary", fmt::format("only {} knows whether {} has all its writes, so slots {} wait for its restart",
+                                              picture.words.node(owner), heir->str(), slots.str()));
     } else if (heir) {
       promote(picture, *death, *heir, FailoverMode::kTakeover, draft);
     } else {

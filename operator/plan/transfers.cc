@@ -6,7 +6,6 @@
 #include <algorithm>
 
 #include "node/base/crc.h"
-#include "operator/model/releases.h"
 #include "operator/plan/standby.h"
 
 namespace guccho::ops {
@@ -156,7 +155,7 @@ std::vector<News> transfer_events(const RedisCluster& cluster, const TransfersSt
 
 std::vector<News> advance_transfers(RedisCluster& cluster, Observed& observed) {
   World& world = observed.world;
-  if (!world.transfers || !world.complete || !has_live_settings(cluster)) return {};
+  if (!world.transfers || !world.complete) return {};
   const TransferNews& news = *world.transfers;
   TransfersStatus& status = cluster.status.transfers;
   const TransfersStatus before = status;

@@ -42,7 +42,9 @@ bool has_known_follower(const Picture& picture, const Member& leaving) {
 bool is_vote_missed(const Picture& picture, const Member& leaving) {
   if (leaving.wanted || !leaving.answers() || is_left_behind(picture, leaving)) return false;
   return std::ranges::any_of(picture.members, [&](const Member& viewer) {
-    if (!viewer.answers() || !picture.owns_slots(viewer.id) || picture.knows(viewer, leaving)) return false;
+    if (!viewer.answers() || picture.knows(viewer, leaving)) return false;
+    // A replica needs the vote for its election.
+    if (!picture.owns_slots(viewer.id) && !picture.owns_slots(viewer.status->primary)) return false;
     const ElectorateView& list = viewer.status->electorate;
     if (!list.can_decide || std::ranges::count(list.voters, leaving.id) == 0) return false;
     const auto others = std::ranges::count_if(

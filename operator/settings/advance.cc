@@ -10,7 +10,6 @@
 #include "node/base/encoding.h"
 #include "node/base/words.h"
 #include "operator/model/refused_field.h"
-#include "operator/model/releases.h"
 #include "operator/model/render.h"
 #include "operator/settings/step.h"
 
@@ -73,16 +72,16 @@ void advance_directives(SettingsStep& step) {
   if (step.next.live.open && value_of(directives, "protected-mode") == "no") wanted["protected-mode"] = "no";
   if (step.situation.cluster.status.transfers.awaits_data()) wanted["await-data"] = "yes";
   if (step.situation.cluster.status.hibernation) wanted["cluster-replica-no-failover"] = "yes";
-  // The same change of the spec may bring the nodes, or the release, that the mode needs.
-  const bool can_acknowledge =
-      directives.contains("acknowledge") || (step.situation.all_live && !step.situation.lacks_voters);
-  if (step.spec.acknowledge_replica && can_acknowledge) wanted["acknowledge"] = "replica";
-  const bool can_probe = directives.contains("linearizable-reads") || step.situation.all_probe_reads;
-  if (step.spec.linearizable_reads && can_acknowledge && can_probe) wanted["linearizable-reads"] = "yes";
-  // The same change may bring the release that has these ports.
-  for (const auto& [name, value] : step.sources.port_directives) {
-    if (step.situation.rolled_out || directives.contains(name)) wanted.try_emplace(name, value);
-  }
+  if (step.spec.acknowledge != Acknowledge::kAuto)
+    wanted["acknowledge"] = step.spec.acknowledge == Acknowledge::kReplica ? "replica" : "primary";
+  if (step.spec.linearizable_reads) wanted["linearizable-reads"] = "yes";
+  // A node that is silent for a while takes nothing back.
+  const Knowledge of_auto = step.situation.of_auto;
+  const bool syncs_by_machines = of_auto == Knowledge::kAllKnow ||
+                                 (of_auto == Knowledge::kUnknown && value_of(directives, "appendfsync") == "auto");
+  if (step.spec.persistence.mode == PersistenceMode::kLog && syncs_by_machines)
+    wanted.try_emplace("appendfsync", "auto");
+  wanted.insert(step.sources.port_directives.begin(), step.sources.port_directives.end());
   if (step.stored.isolates_shards) wanted.try_emplace(kFullCoverage, "no");
   if (wanted == directives) return;
   if (auto obstacle = obstacle_to(step, wanted)) return step.trouble(std::move(*obstacle));
@@ -131,7 +130,7 @@ void advance_addresses(SettingsStep& step, uint16_t port, const ListenerSource& 
 void advance_listener(SettingsStep& step, const std::string& name, config::ListenerPort wanted) {
   auto& listeners = step.next.live.listeners;
   if (!listeners.contains(name)) {
-    if (!step.everywhere()) return;
+    if (!step.situation.agreed) return;
     wanted.port = free_listener_port(step);
     listeners.emplace(name, wanted);
   }
@@ -221,12 +220,7 @@ Result<Advanced> advance(const SettingsRecord& stored, const Situation& situatio
   for (const auto part : {advance_default_login, advance_users, advance_node_trust, advance_client_tls}) {
     if (const Status done = part(step); !done) return std::unexpected(done.error());
   }
-  if (has_live_settings(cluster)) {
-    advance_directives(step);
-  } else {
-    step.next.live.directives.erase("acknowledge");  // it would shut the earlier release's nodes out
-    step.next.live.directives.erase("linearizable-reads");
-  }
+  advance_directives(step);
   show_password_in_directives(step.next);
   advance_listeners(step);
   step.next.rotated_authority = cluster.rotate_authority;
@@ -238,9 +232,9 @@ Result<FirstRecord> first_record(const Situation& situation, bool is_new) {
   if (!situation.sources.first_password) return FirstRecord();
   const std::string& password = *situation.sources.first_password;
   SettingsRecord record = record_with_password(password, situation);
-  record.closes_bus = is_new && situation.sources.closes_bus;
-  record.isolates_shards = is_new && runs_at_least(situation.cluster, kFirstHealingRelease);
-  if (is_new && runs_at_least(situation.cluster, kFirstSeededRelease)) {
+  if (is_new) record.default_node_tls = situation.sources.node_tls;
+  record.isolates_shards = is_new;
+  if (is_new) {
     Result<std::string> seed = make_password();
     if (!seed) return std::unexpected(seed.error());
     record.hash_seed = std::move(*seed);
@@ -255,8 +249,6 @@ Result<FirstRecord> first_record(const Situation& situation, bool is_new) {
                           .sources = sources,
                           .now = situation.now,
                           .agreed = is_new,
-                          .all_live = is_new,
-                          .all_probe_reads = is_new,
                           .judge = situation.judge};
   for (int i = 0; i < (is_new ? kStepsOfNewCluster : 1); ++i) {
     Result<Advanced> advanced = advance(record, at_once);
@@ -275,7 +267,7 @@ Result<FirstRecord> first_record(const Situation& situation, bool is_new) {
 SettingsRecord recovered_record(config::LiveSettings live, const Situation& situation) {
   const auto words = split_line(value_of(live.directives, "requirepass"));
   SettingsRecord record = record_with_password(words && !words->empty() ? words->front() : "", situation);
-  record.closes_bus = live.bus != config::BusTls::kAccepted;
+  if (live.bus != config::BusTls::kAccepted) record.default_node_tls = live.links_tls ? NodeTls::kAll : NodeTls::kBus;
   record.isolates_shards =
       value_of(live.directives, kFullCoverage) == "no" && !situation.cluster.spec.config.contains(kFullCoverage);
   record.publishes_tls = !live.clients.certificate.empty();

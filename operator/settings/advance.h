@@ -20,17 +20,17 @@ struct Judgement {
   std::string reason = {};
 };
 
+enum class Knowledge : uint8_t { kAllKnow, kSomeLack, kUnknown };
+
 struct Situation {
   const RedisCluster& cluster;
   const SettingsSources& sources;
   UnixMillis now;
-  bool agreed = false;                // every node that takes live settings and may run has the stored ones
-  bool all_live = false;              // no node runs without them, or may start so
-  bool has_strangers = false;         // the cluster has members that the operator did not make
-  bool lacks_voters = false;          // some node counts fewer than three
-  bool all_probe_reads = false;       // every node knows linearizable-reads
-  bool rolled_out = false;            // every node runs the spec's revision
-  std::optional<Trouble> lacks_room;  // the data does not fit the spec's maxmemory
+  bool agreed = false;                      // every node that may run has the stored settings
+  bool has_strangers = false;               // the cluster has members that the operator did not make
+  Knowledge of_auto = Knowledge::kUnknown;  // whether the nodes know `appendfsync auto`
+  bool rolled_out = false;                  // every node runs the spec's revision
+  std::optional<Trouble> lacks_room;        // the data does not fit the spec's maxmemory
   std::function<Judgement(const config::LiveSettings&)> judge;
   // Whether one node has served with these tried_directives(). Without this function, none need a trial.
   std::function<bool(const config::LiveDirectives&)> has_served = {};
@@ -49,8 +49,8 @@ config::LiveDirectives with_tried(config::LiveDirectives all, const config::Live
 
 Result<Advanced> advance(const SettingsRecord& stored, const Situation& situation);
 
-// The first record. With `is_new` no node has run yet, so it has the whole spec at once. Otherwise it has what the
-// nodes of an older release do. An error is for the operator's log. Without a record, the troubles say why.
+// The first record. With `is_new` no node has run yet, so it has the whole spec at once. Otherwise the nodes
+// have run before, and get it in steps. An error is for the operator's log. Without a record, the troubles say why.
 struct FirstRecord {
   std::optional<SettingsRecord> record;
   std::vector<Trouble> troubles;

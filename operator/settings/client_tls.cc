@@ -251,8 +251,8 @@ Status advance_client_tls(SettingsStep& step) {
     return taken;
   }
   const config::LiveSettings& stored = step.stored.live;
-  if (step.everywhere() && !stored.clients.certificate.empty()) step.next.publishes_tls = true;
-  const bool may_refuse = step.everywhere() && stored.links_tls && step.next.live.links_tls &&
+  if (step.situation.agreed && !stored.clients.certificate.empty()) step.next.publishes_tls = true;
+  const bool may_refuse = step.situation.agreed && stored.links_tls && step.next.live.links_tls &&
                           step.stored.publishes_tls && step.sources.password.shown;
   // A refused certificate or authority must not also end the plain text that works.
   const bool is_whole =

@@ -8,7 +8,6 @@
 #include "node/acl/catalog.h"
 #include "node/acl/password.h"
 #include "node/base/encoding.h"
-#include "operator/model/releases.h"
 #include "operator/settings/step.h"
 
 namespace guccho::ops {
@@ -124,7 +123,7 @@ Status advance_user(SettingsStep& step, const UserSource& source) {
   Login& login = step.next.logins.try_emplace(name, first).first->second;
   const auto passwords = wanted_passwords(login, source.password, user.rotate_password);
   if (!passwords) return std::unexpected(passwords.error());
-  if (!passwords->empty()) rotate_password(step, name, *passwords, step.everywhere(), source.password.shown);
+  if (!passwords->empty()) rotate_password(step, name, *passwords, step.situation.agreed, source.password.shown);
   return {};
 }
 
@@ -177,17 +176,14 @@ Status advance_default_login(SettingsStep& step) {
     passwords->clear();
   }
   if (passwords->empty()) passwords->push_back(*login.published);
-  // Other nodes would be locked out while they log in with this password.
-  const bool nodes_need_it = !step.situation.all_live || step.situation.has_strangers;
-  if (passwords->front() != *login.published && nodes_need_it) {
+  // Foreign members would be locked out while they log in with this password.
+  if (passwords->front() != *login.published && step.situation.has_strangers) {
     step.trouble({"PasswordChangePending", "NodesRun",
-                  fmt::format("the password stays until every member of the cluster is a node of the operator with "
-                              "version {} or later",
-                              kFirstLiveRelease)});
+                  "the password stays until every member of the cluster is a node of the operator"});
     *passwords = {*login.published};
   }
   const bool unchanged = passwords->front() == *login.published;
-  const bool may_publish = step.everywhere() && (unchanged || step.stored.live.logs_in_as_node);
+  const bool may_publish = step.situation.agreed && (unchanged || step.stored.live.logs_in_as_node);
   rotate_password(step, kDefaultLogin, *passwords, may_publish, step.sources.password.shown);
   warn_if_open(step);
   return {};

@@ -1,7 +1,6 @@
 // The trust between nodes: their authority, their user, and the stages of TLS on their links.
 #include <algorithm>
 
-#include "operator/model/releases.h"
 #include "operator/settings/step.h"
 
 namespace guccho::ops {
@@ -13,10 +12,9 @@ using config::BusTls;
 constexpr Millis kLongestNodeGrace = std::chrono::minutes(5);
 
 NodeTls wanted_node_tls(const SettingsStep& step) {
-  if (!has_live_settings(step.situation.cluster)) return NodeTls::kNone;
   if (step.spec.node_tls) return *step.spec.node_tls;
   if (step.spec.tls) return NodeTls::kAll;
-  return step.stored.closes_bus ? NodeTls::kBus : NodeTls::kNone;
+  return step.stored.default_node_tls;
 }
 
 Status replace_node_credentials(SettingsRecord& record, const ObjectKey& cluster, UnixMillis now) {
@@ -64,7 +62,7 @@ Status rotate_node_credentials(SettingsStep& step) {
 
 BusTls next_bus_stage(const SettingsStep& step, bool closes) {
   const BusTls stage = step.stored.live.bus;
-  if (closes && step.everywhere()) return stage == BusTls::kAccepted ? BusTls::kDialled : BusTls::kRequired;
+  if (closes && step.situation.agreed) return stage == BusTls::kAccepted ? BusTls::kDialled : BusTls::kRequired;
   if (!closes && step.situation.agreed) return stage == BusTls::kRequired ? BusTls::kDialled : BusTls::kAccepted;
   return stage;
 }
@@ -97,14 +95,13 @@ Status advance_node_trust(SettingsStep& step) {
     wanted = NodeTls::kNone;
   }
   live.bus = next_bus_stage(step, wanted != NodeTls::kNone);
-  if (wanted == NodeTls::kAll && step.everywhere()) live.links_tls = true;
+  if (wanted == NodeTls::kAll && step.situation.agreed) live.links_tls = true;
   if (wanted != NodeTls::kAll && step.situation.agreed && !stored.refuses_plaintext) live.links_tls = false;
 
   // A foreign member on an open bus does not know the nodes' user.
   const bool has_password = !live.users.at(kDefaultLogin).hashes.empty();
-  const bool logs_in = has_live_settings(step.situation.cluster) &&
-                       (live.bus != BusTls::kAccepted || (has_password && !step.situation.has_strangers));
-  if (!logs_in || step.everywhere()) live.logs_in_as_node = logs_in;
+  const bool logs_in = live.bus != BusTls::kAccepted || (has_password && !step.situation.has_strangers);
+  if (!logs_in || step.situation.agreed) live.logs_in_as_node = logs_in;
   return {};
 }
 

@@ -1,10 +1,12 @@
 // A record as text.
 #include "operator/settings/record.h"
 
+#include <curl/curl.h>
 #include <fmt/format.h>
 
 #include <array>
-#include <cctype>
+#include <memory>
+#include <new>
 #include <nlohmann/json.hpp>
 
 #include "node/base/words.h"
@@ -39,7 +41,7 @@ void read_memory(const json& in, SettingsRecord& out) {
   for (const auto& [name, time] : in.at("timers").items()) out.timers[name] = UnixMillis(Millis(time.get<int64_t>()));
   for (const auto& [name, field] : kKeyPairs) out.*field = {in.at(name).at("certificate"), in.at(name).at("key")};
   for (const json& authority : in.at("publishedAuthorities")) out.published_authorities.push_back(bytes_of(authority));
-  out.closes_bus = in.at("closesBus");
+  if (in.at("closesBus")) out.default_node_tls = in.value("encryptsLinks", false) ? NodeTls::kAll : NodeTls::kBus;
   out.isolates_shards = in.value("isolatesShards", false);
   out.hash_seed = in.value("hashSeed", "");
   out.node_password = in.at("nodePassword");
@@ -59,12 +61,14 @@ std::string print_memory(const SettingsRecord& record) {
   json out = {{"format", kFormat},
               {"logins", json::object()},
               {"timers", json::object()},
-              {"closesBus", record.closes_bus},
+              {"closesBus", record.default_node_tls != NodeTls::kNone},
               {"nodePassword", record.node_password},
               {"rotatedAuthority", record.rotated_authority},
               {"publishesTLS", record.publishes_tls},
               {"publishedAuthorities", json::array()},
               {"startedWith", record.started_with}};
+  // The operator of 0.5.0 needs "closesBus", and ignores this key.
+  if (record.default_node_tls == NodeTls::kAll) out["encryptsLinks"] = true;
   if (!record.hash_seed.empty()) out["hashSeed"] = record.hash_seed;
   if (record.isolates_shards) out["isolatesShards"] = true;
   for (const auto& [name, login] : record.logins) {
@@ -103,13 +107,11 @@ std::string bundle_of(const std::vector<std::string>& authorities) {
 }
 
 std::string escaped_for_uri(std::string_view text) {
-  std::string out;
-  for (const char letter : text) {
-    const auto byte = static_cast<unsigned char>(letter);
-    const bool plain = std::isalnum(byte) != 0 || std::string_view("-._~").contains(letter);
-    out += plain ? std::string(1, letter) : fmt::format("%{:02X}", byte);
-  }
-  return out;
+  const std::string terminated(text);  // curl measures the text itself if its length is 0
+  const std::unique_ptr<char, decltype(&curl_free)> escaped(
+      curl_easy_escape(nullptr, terminated.c_str(), static_cast<int>(terminated.size())), curl_free);
+  if (!escaped) throw std::bad_alloc();
+  return escaped.get();
 }
 
 std::string address_text(std::string_view host, uint16_t port) {

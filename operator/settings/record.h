@@ -32,8 +32,8 @@ struct SettingsRecord {
   std::map<std::string, Login> logins;
   std::map<std::string, UnixMillis> timers;  // when each running grace time began
 
-  bool closes_bus = false;  // while the spec has no nodeTLS
-  KeyPair node_authority;   // the newest
+  NodeTls default_node_tls = NodeTls::kNone;  // while the spec has neither nodeTLS nor tls
+  KeyPair node_authority;                     // the newest
   std::string node_password;
   std::string rotated_authority;  // the last value of guccho.io/rotate-authority that was carried out
 

@@ -68,7 +68,7 @@ UserVerdicts user_verdicts(const SettingsRecord& stored, const Advanced& advance
       continue;
     } else if (is_in_force(source, stored, advanced.record)) {
       // The last verdict stays while a node restarts.
-      if (!situation.agreed || !situation.all_live) continue;
+      if (!situation.agreed) continue;
       verdict = {source.user.generation, true, "OnEveryNode", "every node has the user"};
     }
     out.emplace(source.user.name, std::move(verdict));

@@ -42,7 +42,7 @@ struct ListenerSource {
 
 struct SettingsSources {
   PasswordSource password;  // of the default user; `shown` covers all that its Secret has
-  // The password of nodes that run without live settings, or that a new cluster begins with. Nothing: not known yet.
+  // The password that the first record begins with. Nothing: not known yet.
   std::optional<std::string> first_password;
   std::string shown_authorities;  // applications trust these now
 
@@ -55,7 +55,7 @@ struct SettingsSources {
   std::map<InstanceId, std::string> host_names;                    // as the nodes announce them
 
   config::LiveDirectives port_directives;  // for spec.ports
-  bool closes_bus = false;                 // a new cluster's default
+  NodeTls node_tls = NodeTls::kNone;       // a new cluster's default
   std::optional<Millis> poll;              // nothing tells of a change, so the operator looks this often
   std::vector<Trouble> troubles;
 };

@@ -20,8 +20,6 @@ class SettingsStep {
   const SettingsSources& sources = situation.sources;
   const Millis grace = grace_of(spec);
 
-  // Every node has the stored record, and none is without live settings.
-  bool everywhere() const { return situation.agreed && situation.all_live; }
   void trouble(Trouble trouble) { out.troubles.push_back(std::move(trouble)); }
 
   // Starts the timer unless it runs. True when `time` has passed; the timer is gone then.

@@ -7,9 +7,17 @@
 
 namespace guccho::transfer {
 
+Status check_release(Connection& node) {
+  constexpr int64_t kLeastMinor = 5;
+  const std::string_view version = info_field(node.call({"INFO", "server"}).value_or(""), "guccho_version");
+  if (!version.starts_with("0.") || number_in(version.substr(2)) >= kLeastMinor) return {};
+  return fail(fmt::format("{} runs Guccho {}, and this program needs 0.5.0 or later. Upgrade the cluster through 0.5.0",
+                          node.name(), version));
+}
+
 Result<Shard> shard_of(const ListedNode& primary, const Result<std::string_view>& reply) {
   if (!reply && is_reply(reply.error(), "ERR")) {
-    return fail(fmt::format("{} (this takes nodes of Guccho 0.2.0 or later)", reply.error().text));
+    return fail(fmt::format("{} (this takes nodes of Guccho)", reply.error().text));
   }
   if (!reply) return std::unexpected(reply.error());
   Shard out{.primary = primary, .description = std::string(resp::text_of(*reply))};

@@ -1,5 +1,5 @@
-#!/usr/bin/python3
-"""What retries and `acknowledge replica` cost, and what clients see of a kill. README.md has the method."""
+#!/usr/bin/env python3
+"""What the safe defaults and retries cost, and what clients see of a kill. README.md has the method."""
 
 import argparse
 import collections
@@ -23,10 +23,11 @@ from integration.lib import ports
 from integration.lib.cluster import Cluster
 from integration.lib.resp import encode
 from integration.lib.router import key_in, with_router_port
-from integration.lib.server import GUCCHO, VALKEY, Kind, Server, version_of
+from integration.lib.server import DEFAULTS, GUCCHO, VALKEY, Kind, Server, version_of
 from system.isolation import isolate
 
 MODES = PRIMARY, REPLICA = "primary", "replica"
+AUTO = "auto"
 PEER = "Valkey"
 KEYS = 100_000
 PREFIX = f"{{{key_in(0, 100)}}}"  # the first primary owns these keys
@@ -42,7 +43,7 @@ def at_most(bound: float) -> Goal:
 @contextlib.contextmanager
 def cluster_of(kind: Kind = GUCCHO, mode: str = PRIMARY, calm: bool = False, **directives: object) -> Iterator[Cluster]:
     """Three primaries with a replica each, one worker each, and our default node timeout."""
-    directives |= {} if mode == PRIMARY else {"acknowledge": mode}  # other servers lack the directive
+    directives |= {"acknowledge": mode} if kind.name == GUCCHO.name else {}
     cluster = Cluster(3, 1, kinds=[kind] * 6, io_threads=1, cluster_node_timeout=1000, **directives)
     routed = [with_router_port(server) for server in cluster.servers if kind.name == GUCCHO.name]
     try:
@@ -75,6 +76,13 @@ def cpu_of(cluster: Cluster, port: int, command: list[str], operations: int, pip
     """The microseconds of all nodes for one operation."""
     return cpu_micros([server.process.pid for server in cluster.servers], operations,
                       partial(rate, port, command, operations, pipeline))
+
+
+def cpu_of_all_shards(cluster: Cluster, operations: int, clients: int, pipeline: int) -> float:
+    """The microseconds of all nodes for one SET of 64 bytes by cluster clients."""
+    command = ["--cluster", "-t", "set", "-d", "64"]
+    return cpu_micros([server.process.pid for server in cluster.servers], operations,
+                      partial(rate, cluster.servers[0].port, command, operations, pipeline, clients))
 
 
 class Bench:
@@ -149,6 +157,31 @@ class Bench:
             yield Result("set_p16_wait", "SET at pipeline 16, `replica` against Valkey with WAIT after each batch", Goal(2),
                          {OURS: rates[REPLICA] / rates[PEER]}, rates, "a second")
 
+    def defaults(self) -> Iterator[Result]:
+        peer = peers.find("redis")
+        if self._lacks("defaults", peer, "Redis 8") or peer is None:
+            return
+        with contextlib.ExitStack() as stack:
+            clusters = {"apart": cluster_of(DEFAULTS, AUTO, calm=True, assume_separate_machines="yes"),
+                        "together": cluster_of(DEFAULTS, AUTO, calm=True), peer.label: cluster_of(peer.kind, calm=True)}
+            formed = {label: stack.enter_context(cluster) for label, cluster in clusters.items()}
+            for name, clients, pipeline, count, goal in (("p16", 48, 16, 600_000, 1.2), ("p1", 48, 1, 90_000, 0.9),
+                                                         ("c3", 3, 1, 15_000, 0.55)):
+                figures = self._medians({label: partial(cpu_of_all_shards, cluster, self._operations(count), clients, pipeline)
+                                         for label, cluster in formed.items()})
+                yield Result(f"defaults_{name}", f"SET with the defaults on separate machines, {clients} clients at pipeline "
+                             f"{pipeline}: work for a CPU second against {peer.label} without files", Goal(goal),
+                             {OURS: figures[peer.label] / figures["apart"]}, figures)
+        alone = {OURS: Server(DEFAULTS, cluster=False),
+                 peer.label: Server(peer.kind, cluster=False, appendonly="yes", appendfsync="always")}
+        with contextlib.ExitStack() as stack:
+            for server in alone.values():
+                stack.callback(server.remove)
+            rates = self._medians({label: partial(rate, server.start().port, SET, self._operations(100_000), 1)
+                                   for label, server in alone.items()})
+        yield Result("defaults_alone", f"SET at a node alone with its defaults, against {peer.label} with `appendfsync always`",
+                     Goal(1.2), {OURS: rates[OURS] / rates[peer.label]}, rates, "a second")
+
     def latency(self) -> Iterator[Result]:
         if self._lacks("latency", set(self._modes) == set(MODES), "both modes"):
             return
@@ -195,19 +228,22 @@ class Bench:
         if self._lacks("unchanged", self._options.before, "--before"):
             return
         former = Kind(GUCCHO.name, os.path.abspath(f"{self._options.before}/guccho-node"), GUCCHO.directives)
-        with cluster_of(calm=True) as ours, cluster_of(former, calm=True) as before:
-            for command, pipeline, count in ((SET, 16, 1_000_000), (SET, 1, 150_000), (GET, 16, 1_000_000)):
+        with (cluster_of(calm=True) as cache, cluster_of(DEFAULTS, AUTO, calm=True) as safe,
+              cluster_of(former, calm=True) as before):
+            for ours, mode, command, pipeline, count in ((cache, PRIMARY, SET, 16, 1_000_000), (cache, PRIMARY, SET, 1, 150_000),
+                                                         (safe, AUTO, GET, 16, 1_000_000), (safe, AUTO, GET, 1, 150_000)):
+                cpu_of(ours, ours.servers[0].port, SET, 5 * KEYS, 16)  # so that a GET finds its key
                 figures = self._medians({label: partial(cpu_of, cluster, cluster.servers[0].port, command,
                                                         self._operations(count), pipeline)
                                          for label, cluster in ((OURS, ours), (BEFORE, before))})
                 yield Result(f"unchanged_{command[0].lower()}_p{pipeline}",
-                             f"{command[0]} at pipeline {pipeline} with `primary`, against the former build: CPU of all nodes",
+                             f"{command[0]} at pipeline {pipeline} with `{mode}`, against the former build: CPU of all nodes",
                              at_most(1), {OURS: figures[OURS] / figures[BEFORE]}, figures)
 
 
 # `lost` comes last, because the process then stays in a network of its own, with a firewall.
-GROUPS = {group.__name__: group for group in (Bench.kills, Bench.throughput, Bench.latency, Bench.retries, Bench.failover,
-                                              Bench.replica_kill, Bench.unchanged, Bench.lost)}
+GROUPS = {group.__name__: group for group in (Bench.defaults, Bench.kills, Bench.throughput, Bench.latency, Bench.retries,
+                                              Bench.failover, Bench.replica_kill, Bench.unchanged, Bench.lost)}
 
 
 def main() -> None:

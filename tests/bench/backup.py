@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Backups and restores beside redis-server, and the archive: their time, the waits of writes, and the program's memory."""
 
 import argparse
@@ -24,7 +24,7 @@ from bench.lib.probe import Probe
 from bench.lib.replay import Command, fill
 from integration.lib.cluster import SLOTS, Cluster, slot_ranges
 from integration.lib.router import key_in
-from integration.lib.server import GUCCHO, REDIS, Kind, Server
+from integration.lib.server import CACHE, REDIS, Kind, Server
 from integration.lib.transfer import Program, uri
 from integration.lib.wait import until
 
@@ -76,13 +76,13 @@ class Bench(contextlib.ExitStack):
         return self.guccho(name, "backup", "--from", uri(cluster.servers[0]), "--to", self.folder / "ours")
 
     def restore(self, name: str = "restore") -> float:
-        target = self.cluster(GUCCHO, 0)
+        target = self.cluster(CACHE, 0)
         seconds = self.guccho(name, "restore", "--from", self.folder / "ours", "--to", uri(target.servers[0]))
         target.remove()
         return seconds
 
     def backups(self) -> Iterator[Result]:
-        ours, theirs = self.filled(GUCCHO), self.filled(REDIS)
+        ours, theirs = self.filled(CACHE), self.filled(REDIS)
 
         def by_redis_cli() -> float:
             begin = time.monotonic()
@@ -102,7 +102,7 @@ class Bench(contextlib.ExitStack):
                      {"errors": sum(probe.errors.total() for probe in probes)}, "replies", " ms")
         ours.remove()
         self.guccho("import", "import", "--from", uri(theirs.servers[0]), "--to",
-                    uri((target := self.cluster(GUCCHO, 0)).servers[0]))
+                    uri((target := self.cluster(CACHE, 0)).servers[0]))
         theirs.remove()
         target.remove()
 
@@ -125,21 +125,21 @@ class Bench(contextlib.ExitStack):
                      {OURS: times[OURS] / times[PEER]}, times, "s")
 
     def archive(self) -> Iterator[Result]:
-        return Archiving(lambda replicas: self.cluster(GUCCHO, replicas), self.guccho, self.folder / "archive", self.memory,
+        return Archiving(lambda replicas: self.cluster(CACHE, replicas), self.guccho, self.folder / "archive", self.memory,
                          self.keys, self.rounds).rows()
 
     def big_keys(self) -> Iterator[Result]:
-        cluster, tag = self.cluster(GUCCHO, 0), key_in(0, 100, "big")
+        cluster, tag = self.cluster(CACHE, 0), key_in(0, 100, "big")
         port, count = cluster.servers[0].port, self.keys // 10_000
         load(port, (("APPEND", f"{{{tag}}}string", os.urandom(400_000)) for _ in range(count)))
         load(port, (("HSET", f"{{{tag}}}hash", *(word for n in range(5000) for word in (f"{part}:{n}", "v" * 64)))
                     for part in range(count)))
         self.back_up(cluster, "backup of big keys")
         self.guccho("import of big keys", "import", "--from", uri(cluster.servers[0]), "--to",
-                    uri(self.cluster(GUCCHO, 0).servers[0]))
+                    uri(self.cluster(CACHE, 0).servers[0]))
         self.restore("restore of big keys")
         self.guccho("restore of some big keys", "restore", "--from", self.folder / "ours", "--match", "*", "--to",
-                    uri(self.cluster(GUCCHO, 0).servers[0]))
+                    uri(self.cluster(CACHE, 0).servers[0]))
         yield Result("memory", "peak memory of the program", Goal(128, at_least=False), {OURS: max(self.memory.values())},
                      self.memory, "MB", " MB")
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Draws docs/charts/*.svg from the tables of docs/performance.md. It measures nothing."""
 
 import argparse

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Server CPU time per operation, ours beside redis-server and, if it is on PATH, valkey-server in one run: each in cluster mode
 with all slots on one node and one worker, driven by redis-benchmark. Prints microseconds and ratios (below 1: we need less).
 
@@ -14,7 +14,7 @@ import sys
 
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
-from integration.lib.server import GUCCHO, REDIS, Kind, Server
+from integration.lib.server import CACHE, REDIS, Kind, Server
 from integration.lib.wait import until
 
 KEYS = 100000
@@ -65,7 +65,7 @@ def main():
     arguments = parser.parse_args()
     commands = arguments.commands or ["get", "set", "incr", "hset", "mget"]
 
-    kinds = [GUCCHO, REDIS]
+    kinds = [CACHE, REDIS]
     if valkey := shutil.which("valkey-server"):
         kinds.append(Kind("valkey", valkey, REDIS.directives))
     else:

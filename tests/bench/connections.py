@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Many connections and huge values: redis-benchmark and a mixed load with 1,000 and 10,000 connections, and values of 512 MB set
 and read. Every error ends the program with status 1. After each part the resident memory is looked at until it is within 10 %
 of that before, for 30 s.

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """JSON documents beside our own strings and beside Kvrocks: CPU time at pipeline 16, and memory."""
 
 import argparse

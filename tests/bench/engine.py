@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The engine beside redis-server: CPU per operation, memory, the longest turn of a worker's loop, two workers against one.
 Both servers in cluster mode, one worker, no persistence, 50 connections, in one run. README.md says what each row
 means. The rows of memory also measure the newest Redis and Valkey, which `./dev deps peers` installs.

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Time from SIGKILL of a primary to the first write that a cluster client gets accepted in its slots, over many kills, with
 default settings. Prints each, the median and the worst.
 

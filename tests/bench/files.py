@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The AOF, snapshots and loading beside redis-server, in one run. README.md says what each row measures."""
 
 import argparse

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Bloom filters beside our own strings, and suggestions as their dictionary grows: CPU time at pipeline 16, and memory."""
 
 import argparse

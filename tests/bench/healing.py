@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Time until every shard takes a write again, after many primaries fail together and stay away. Guccho runs beside Valkey, both
 with one replica for each primary and a node timeout of 1,000 ms. The zone rows freeze the one of three zones that has all
 primaries. Valkey has no majority then, so it is left out."""
@@ -15,7 +15,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from integration.lib import zones
 from integration.lib.cluster import Cluster, slot_ranges
 from integration.lib.router import key_in
-from integration.lib.server import GUCCHO, VALKEY, Kind
+from integration.lib.server import CACHE, VALKEY, Kind
 from integration.lib.wait import until
 
 # The number of primaries, how many of them fail, and whether these are frozen instead of killed.
@@ -87,9 +87,9 @@ def main() -> None:
     arguments = parser.parse_args()
     for row in arguments.rows:
         if row in ZONE_ROWS:
-            report(row, GUCCHO, [zone_outage_seconds(*ZONE_ROWS[row]) for _ in range(arguments.rounds)])
+            report(row, CACHE, [zone_outage_seconds(*ZONE_ROWS[row]) for _ in range(arguments.rounds)])
             continue
-        for kind in (GUCCHO, VALKEY):
+        for kind in (CACHE, VALKEY):
             report(row, kind, measure(kind, row, arguments.rounds))
 
 

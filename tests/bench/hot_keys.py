@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """How soon a node lists a key with 1 % of the calls. With --before, also its CPU time and its series against another build."""
 
 import argparse
@@ -13,7 +13,7 @@ sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
 from bench.lib.load import benchmark, measure
 from integration.lib.pages import metrics, open_pages
-from integration.lib.server import GUCCHO, Kind, Server
+from integration.lib.server import CACHE, Kind, Server
 
 KEYS = 1_000_000
 COMMANDS = [("GET", "key:__rand_int__"), ("SET", "key:__rand_int__", "x" * 64)]
@@ -49,9 +49,9 @@ def main():
     parser.add_argument("--rounds", type=int, default=31)
     options = parser.parse_args()
     with contextlib.ExitStack() as stack:
-        now = filled_server(GUCCHO, stack)
+        now = filled_server(CACHE, stack)
         if options.before:
-            before = filled_server(Kind("guccho", os.path.abspath(f"{options.before}/guccho-node"), {}), stack)
+            before = filled_server(Kind("guccho", os.path.abspath(f"{options.before}/guccho-node"), CACHE.directives), stack)
             for command in COMMANDS:
                 low, median, high = statistics.quantiles(cpu_ratio(now, before, command) for _ in range(options.rounds))
                 print(f"CPU of {command[0]} at pipeline 16: {median:.3f}x, with quartiles of {low:.3f} and {high:.3f}")

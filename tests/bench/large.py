@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Large clusters under `guccho up`, at default settings. The row `replicas` forms a few shards with many replicas, and `shards`
 many shards with one replica each. Both kill nodes under a checking load, and `shards` then scales out. The row `restart` times
 the rolling restart of a large cluster against that of 6 nodes. A lost write or a stage that does not end fails the run."""

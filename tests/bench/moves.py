@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Slot moves by CLUSTER MIGRATESLOTS beside Valkey's: their time, the waits of clients, and memory. README.md has the method."""
 
 import argparse
@@ -29,7 +29,7 @@ from integration.lib import admin
 from integration.lib.cluster import SLOTS, Cluster, offset, slot_ranges
 from integration.lib.resp import Connection, ReplyError
 from integration.lib.router import key_in, with_router_port
-from integration.lib.server import GUCCHO, VALKEY, Kind, Server
+from integration.lib.server import CACHE, VALKEY, Kind, Server
 from integration.lib.wait import until
 
 MB = 1 << 20
@@ -317,9 +317,9 @@ def parse_arguments() -> argparse.Namespace:
 
 def main() -> None:
     arguments = parse_arguments()
-    kinds = {OURS: GUCCHO}
+    kinds = {OURS: CACHE}
     if arguments.before:
-        kinds[BEFORE] = Kind(GUCCHO.name, os.path.abspath(f"{arguments.before}/guccho-node"), GUCCHO.directives)
+        kinds[BEFORE] = Kind(CACHE.name, os.path.abspath(f"{arguments.before}/guccho-node"), CACHE.directives)
     kinds[PEER] = VALKEY
     for kind in kinds.values():
         if not os.access(kind.executable, os.X_OK):

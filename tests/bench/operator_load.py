@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The operator's memory, CPU and API calls with many Nodes and idle clusters, against a real API server. Each pod is a real
 guccho-node on a loopback address. The Nodes have images, managedFields and heartbeats, and every second cluster names a
 Secret of its own. There are no PVCs. It needs the programs of `./dev e2e build`.

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The paths that users take, beside Redis, Valkey, memcached and twemproxy, in one run. docs/performance.md has the method."""
 
 import argparse
@@ -26,7 +26,7 @@ from bench.lib.pair import Node
 from bench.lib.replay import Batch, fill, memcached_commands, replay, resp_commands
 from integration.lib.cluster import Cluster, slot_ranges
 from integration.lib.router import routed_cluster
-from integration.lib.server import GUCCHO, Kind, Server
+from integration.lib.server import CACHE, Kind, Server
 from integration.lib.wait import until
 
 KB = 1024
@@ -335,9 +335,9 @@ def parse_arguments() -> argparse.Namespace:
 
 def main() -> None:
     arguments = parse_arguments()
-    builds = {OURS: GUCCHO}
+    builds = {OURS: CACHE}
     if arguments.before:
-        builds[BEFORE] = Kind(GUCCHO.name, os.path.abspath(f"{arguments.before}/guccho-node"), GUCCHO.directives)
+        builds[BEFORE] = Kind(CACHE.name, os.path.abspath(f"{arguments.before}/guccho-node"), CACHE.directives)
     for kind in builds.values():
         if not os.access(kind.executable, os.X_OK):
             sys.exit(f"paths: there is no program {kind.executable}")

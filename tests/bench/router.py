@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """What the router port costs beside the cluster port, in one run. README.md says what each row measures."""
 
 import argparse
@@ -19,7 +19,7 @@ from bench.lib.transactions import ROWS, Transactions
 from integration.lib import resp
 from integration.lib.cluster import offset
 from integration.lib.router import routed_cluster
-from integration.lib.server import GUCCHO, Kind
+from integration.lib.server import CACHE, Kind
 from integration.lib.slots import slot_of
 from integration.lib.spans import A, B
 
@@ -190,7 +190,7 @@ def over_primaries(options, rows):
     with servers_of(3, 1) as servers, contextlib.ExitStack() as stack:
         before = []
         if options.before and {"one_primary", "ten_keys"} & set(rows):
-            former = Kind(GUCCHO.name, os.path.abspath(f"{options.before}/guccho-node"), GUCCHO.directives)
+            former = Kind(CACHE.name, os.path.abspath(f"{options.before}/guccho-node"), CACHE.directives)
             before = stack.enter_context(servers_of(3, 1, kinds=[former] * 6))
         Transactions(options, servers, before).run(rows)
 

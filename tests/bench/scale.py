@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """What a node costs as its cluster grows, beside Valkey. Each primary has one replica, each node one worker, and the node timeout
 is 1,000 ms. Guccho's nodes announce three zones, so at most 15 of them vote. The bytes are those of the nodes' sockets, with
 52 bytes of headers for each packet."""
@@ -17,7 +17,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from integration.lib import zones
 from integration.lib.cluster import Cluster
-from integration.lib.server import GUCCHO, VALKEY, Kind, Server
+from integration.lib.server import CACHE, VALKEY, Kind, Server
 
 HEADER_BYTES = 52
 LARGEST_OF_VALKEY = 60  # more of its idle nodes would need more than two cores
@@ -52,7 +52,7 @@ class Usage:
         self.bytes: dict[Server, float] = {}
         self.cpu: dict[Server, float] = {}
 
-    def __enter__(self) -> "Usage":
+    def __enter__(self) -> Usage:
         self.byte_seconds, sent = time.monotonic(), sent_bytes()
         self.bytes = {server: sent[server.process.pid] for server in self.servers}
         self.cpu, self.seconds = {server: cpu_seconds(server) for server in self.servers}, time.monotonic()
@@ -75,7 +75,7 @@ def formed(kind: Kind, nodes: int) -> Iterator[Cluster]:
     cluster = Cluster(nodes // 2, 1, kinds=[kind] * nodes, cluster_node_timeout=FORMING_TIMEOUT, io_threads=1,
                       cluster_allow_replica_migration="no")
     try:
-        if kind is GUCCHO:
+        if kind is CACHE:
             zones.wait_chosen(zones.spread(cluster).start().form(), 120)
         else:
             cluster.start().form()
@@ -107,7 +107,7 @@ def publish(cluster: Cluster, idle: Usage) -> str:
 
 def measure(kind: Kind, nodes: int, seconds: float) -> None:
     with formed(kind, nodes) as cluster:
-        voters = [server for server in cluster.servers if kind is GUCCHO and server.info("guccho")["voter"] == "1"]
+        voters = [server for server in cluster.servers if kind is CACHE and server.info("guccho")["voter"] == "1"]
         others = [server for server in cluster.servers if server not in voters]
         with Usage(cluster.servers) as idle:
             time.sleep(seconds)
@@ -124,7 +124,7 @@ def main() -> None:
     parser.add_argument("--alone", action="store_true", help="leaves Valkey out")
     arguments = parser.parse_args()
     for nodes in arguments.nodes:
-        measure(GUCCHO, nodes, arguments.seconds)
+        measure(CACHE, nodes, arguments.seconds)
         if nodes <= LARGEST_OF_VALKEY and not arguments.alone:
             measure(VALKEY, nodes, arguments.seconds)
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Search through the socket: HNSW beside hnswlib in process, and a sorted tag query by documents and by primaries."""
 
 import argparse
@@ -23,7 +23,7 @@ from bench.lib import translations
 from bench.lib.cpu import cpu_micros
 from bench.lib.load import TIMEOUT_SECONDS, BenchmarkFailed, load
 from integration.lib.cluster import Cluster, slot_ranges
-from integration.lib.server import GUCCHO, Kind, Server, die_with_parent
+from integration.lib.server import CACHE, Kind, Server, die_with_parent
 from integration.lib.slots import slot_of
 
 ROWS = ("queries", "inserts", "replaced", "documents", "primaries", "languages", "english")
@@ -213,7 +213,7 @@ def measure_text(stack: ExitStack, options: argparse.Namespace) -> None:
         stack.callback(server.remove)
         return server.start()
 
-    ours = started(GUCCHO)
+    ours = started(CACHE)
     for language in translations.LANGUAGES if "languages" in options.rows else ():
         print(language, translations.misses(ours, language), flush=True)
     if "english" in options.rows and options.before:
@@ -224,7 +224,7 @@ def measure_text(stack: ExitStack, options: argparse.Namespace) -> None:
             load(server.port, (("HSET", key, "t", text) for key, text in enumerate(texts)))
             return cpu_micros(pids([server]), len(texts), partial(server.call, "FT.CREATE", "index", "SCHEMA", "t", "TEXT"))
         compare(f"CPU of indexing one of {len(texts):,} English texts, now against before", options.rounds,
-                partial(index_all, ours), partial(index_all, started(Kind("guccho", options.before, {}))))
+                partial(index_all, ours), partial(index_all, started(Kind("guccho", options.before, CACHE.directives))))
 
 
 def main() -> None:

@@ -11,12 +11,13 @@ import tempfile
 import time
 
 import redis
+from redis.backoff import NoBackoff
+from redis.retry import Retry
 
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
+from integration.lib import ports
 from integration.lib.server import REDIS
-
-PORTS = iter(range(20100, 20110))
 
 
 class Server:
@@ -27,13 +28,13 @@ class Server:
         if dump is not None:
             with open(self.path("dump.rdb"), "wb") as f:
                 f.write(dump)
-        port = next(PORTS)
+        port = ports.take()[0]
         self.log = self.path("log")
         self.process = subprocess.Popen(
             [REDIS.checked_executable(), "--port", str(port), "--bind", "127.0.0.1", "--dir", self.dir.name, "--save", "",
              "--enable-debug-command", "yes", "--logfile", self.log, *options])
         atexit.register(self.process.kill)  # also when a check fails
-        self.client = redis.Redis(port=port)
+        self.client = redis.Redis(port=port, protocol=2, retry=Retry(NoBackoff(), 0), socket_timeout=None)
         deadline = time.time() + 20
         while True:
             try:
@@ -149,6 +150,16 @@ def check(condition, what):
     print(f"ok: {what}")
 
 
+def check_same(seen, wanted, what):
+    """Compares two dictionaries, and shows the first keys that differ, each around its first difference."""
+    wrong = sorted(key for key in seen.keys() | wanted.keys() if seen.get(key) != wanted.get(key))
+    for key in wrong[:5]:
+        texts = str(seen.get(key)), str(wanted.get(key))
+        start = max(0, len(os.path.commonprefix(texts)) - 100)
+        print(f"{key!r:.80} from character {start}:\n  seen   {texts[0][start:][:200]}\n  wanted {texts[1][start:][:200]}")
+    check(not wrong, f"{what}: {len(wrong)} of {len(wanted)} keys differ" if wrong else what)
+
+
 def main():
     tool = sys.argv[1]
     rng = random.Random(20)
@@ -172,8 +183,8 @@ def main():
         check("Done loading RDB, keys loaded: %d" % len(expected) in open(target.log).read(),
               f"{label}: redis-server starts from ours")
         check(target.client.execute_command("DEBUG", "DIGEST") == digest, f"{label}: same digest")
-        check(expiries(target.client) == expected, f"{label}: same expiries and encodings")
-        check(groups(target.client) == expected_groups, f"{label}: same streams, groups and pending entries")
+        check_same(expiries(target.client), expected, f"{label}: same expiries and encodings")
+        check_same(groups(target.client), expected_groups, f"{label}: same streams, groups and pending entries")
         check(target.client.execute_command("DEBUG", "RELOAD") in (b"OK", True), f"{label}: DEBUG RELOAD")
         check(target.client.execute_command("DEBUG", "DIGEST") == digest, f"{label}: same digest after it")
         target.stop()

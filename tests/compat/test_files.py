@@ -10,7 +10,7 @@ from compat.differential.generator.test_replicas import contents
 from compat.differential.generator.units import Generator
 from integration.lib import zones
 from integration.lib.cluster import Cluster
-from integration.lib.files import ALWAYS, FilesCase, check_with_redis_tools, copy_released, finish_jobs, serve_all
+from integration.lib.files import ALWAYS, FilesCase, aof_files, check_with_redis_tools, copy_released, finish_jobs, serve_all
 from integration.lib.marks import slow
 from integration.lib.server import GUCCHO, REDIS
 from integration.lib.spans import wait_decided
@@ -147,7 +147,7 @@ class Released(ReleasedCase):
     @slow
     def test_the_state_of_each_node_opens(self):
         files = list(RELEASED.rglob("nodes.conf"))
-        self.assertGreaterEqual(len(files), 65)
+        self.assertGreaterEqual(len(files), 98)
         for path in files:
             lines = [line.split() for line in path.read_text().splitlines() if not line.startswith("vars")]
             server = self.started_on(path.parent)
@@ -163,7 +163,7 @@ class Released(ReleasedCase):
         return wanted
 
     def test_the_payloads_are_restored(self):
-        for commit in ("324818f", "0838aff", "15e9b1b", "3cb09ee9"):
+        for commit in ("324818f", "0838aff", "15e9b1b", "3cb09ee9", "0a889af4"):
             with self.subTest(commit):
                 self.restore_payloads(self.node(), RELEASED / commit / "payloads")
 
@@ -181,7 +181,7 @@ class Released(ReleasedCase):
             connection.call("SELECT", 3)
             connection.call("SET", "b", "b in 3")
         for place in ("0838aff/backups", "15e9b1b/backups", "15e9b1b/packed/backups", "3cb09ee9/backups",
-                      "3cb09ee9/packed/backups"):
+                      "3cb09ee9/packed/backups", "0a889af4/backups", "0a889af4/packed/backups"):
             with self.subTest(place):
                 Program("restore", "--from", RELEASED / place, "--to", uri(target.servers[0]), *identity_flags(place)).result()
                 expect_same(everything(target.servers), everything([wanted]))
@@ -196,7 +196,9 @@ class Released(ReleasedCase):
         for place, before_the_flush in (("15e9b1b/archive", "2027-01-01T01:07:30.981Z"),
                                         ("15e9b1b/packed/archive", "2027-01-01T01:07:36.516Z"),
                                         ("3cb09ee9/archive", "2027-01-03T14:02:58.127Z"),
-                                        ("3cb09ee9/packed/archive", "2027-01-03T14:03:03.174Z")):
+                                        ("3cb09ee9/packed/archive", "2027-01-03T14:03:03.174Z"),
+                                        ("0a889af4/archive", "2027-01-05T14:14:18.806Z"),
+                                        ("0a889af4/packed/archive", "2027-01-05T14:14:24.229Z")):
             flags = identity_flags(place)
             for at, wanted in ((before_the_flush, earlier), ("latest", {b"c": b"2"})):
                 with self.subTest(place, at=at):
@@ -206,7 +208,7 @@ class Released(ReleasedCase):
                     self.assertEqual(target.call("FCALL", "kept", 0), 7)
 
     def test_transactions_in_doubt_end_as_their_decider_recorded(self):
-        for commit in ("15e9b1b", "3cb09ee9"):
+        for commit in ("15e9b1b", "3cb09ee9", "0a889af4"):
             with self.subTest(commit):
                 self.expect_decided(RELEASED / commit / "transactions")
 
@@ -218,7 +220,7 @@ class Released(ReleasedCase):
                          {b"b": 9, b"c": 11, b"a": 9, b"g": 11, b"f": 10, b"k": 10})
 
     def test_chosen_voters_elect_in_sync_replicas_after_a_power_cut(self):
-        for commit in ("15e9b1b", "3cb09ee9"):
+        for commit in ("15e9b1b", "3cb09ee9", "0a889af4"):
             with self.subTest(commit):
                 self.expect_elections(RELEASED / commit / "zones")
 
@@ -233,7 +235,7 @@ class Released(ReleasedCase):
             self.assertNotIn("DataLost", server.log())
 
     def test_the_target_of_an_import_stays_read_only(self):
-        for commit in ("0838aff", "15e9b1b", "3cb09ee9"):
+        for commit in ("0838aff", "15e9b1b", "3cb09ee9", "0a889af4"):
             with self.subTest(commit):
                 server = self.started_on(RELEASED / commit / "standby", appendonly="yes", cluster_enabled="no")
                 self.assertEqual(server.call("GET", "k"), b"copied")
@@ -252,10 +254,30 @@ class Released(ReleasedCase):
         self.assertEqual(len(of_others(released)), 4)
         self.assertEqual(of_others(saved), of_others(released))
 
+    def test_the_checksums_of_an_aof_reveal_a_changed_value(self):
+        server = self.unstarted(appendonly="yes")
+        copy_released(RELEASED / "0a889af4/node", server.directory)
+        last = aof_files(server)[-1]
+        last.write_bytes(last.read_bytes().replace(b"after the", b"after one"))
+        self.assertIn("checksum", self.refusal(server))
+        server.directives["aof-load-wrong-checksum"] = "yes"
+        self.assertEqual(serve_all(server.start()).call("GET", "after one rewrite"), b"1")
+
+    def test_a_volume_keeps_the_addresses_of_its_peers_only_at_its_own_site(self):
+        site = RELEASED / "0a889af4/site"
+        for namespace, has_addresses in (("web", True), ("test", False)):
+            with self.subTest(namespace):
+                server = self.unstarted(bind_source_addr="192.0.2.1",
+                                        cluster_announce_hostname=f"shop-0-0.shop-nodes.{namespace}.svc")
+                server.environment["GUCCHO_SITE_FILE"] = str(site / "mark")
+                copy_released(site / "node", server.directory)
+                (peer,) = (node for node in server.start().cluster_nodes() if "myself" not in node.flags)
+                self.assertEqual(peer.port != 0, has_addresses)
+
     def test_the_data_files_open(self):
         wanted = self.holding_the_released_keys()
-        dumps = [path for path in RELEASED.rglob("dump.rdb") if not path.match("documents/node/*")]
-        self.assertGreaterEqual(len(dumps), 5)
+        dumps = list(RELEASED.glob("*/node/dump.rdb"))
+        self.assertGreaterEqual(len(dumps), 6)
         for dump in dumps:
             for appendonly, source in (("no", "disk"), ("yes", "append only file")):
                 server = serve_all(self.started_on(dump.parent, appendonly=appendonly))

@@ -1,4 +1,4 @@
-"""JSON documents, index definitions and aliases open from each kind of file of release 0.4.0."""
+"""JSON documents, index definitions and aliases open from each kind of file of each release since 0.4.0."""
 
 import json
 import struct
@@ -9,7 +9,6 @@ from integration.lib.router import RouterCase
 from integration.lib.transfer import Program, uri
 from integration.lib.wait import until
 
-FILES = RELEASED / "3cb09ee9/documents"
 DOCUMENTS = {
     "item:1": {"name": "Green tea", "price": 5, "at": [0, 0], "tags": ["drink", "hot"]},
     "item:2": {"name": "Pot for all teas", "price": 30.5, "at": [3, 4], "size": {"litres": 1.5, "lid": True}},
@@ -26,6 +25,9 @@ def nearest(client, index):
 
 
 class ReleasedDocuments(FilesCase, RouterCase):
+    files = RELEASED / "3cb09ee9/documents"
+    time_of_the_base = "2027-01-03T14:03:52.791Z"
+
     def expect_documents(self, client):
         self.assertEqual({key: json.loads(client.call("JSON.GET", key)) for key in DOCUMENTS}, DOCUMENTS)
 
@@ -46,27 +48,32 @@ class ReleasedDocuments(FilesCase, RouterCase):
         for appendonly, source in (("no", "disk"), ("yes", "append only file")):
             with self.subTest(source):
                 server = self.unstarted(appendonly=appendonly)
-                copy_released(FILES / "node", server.directory)
+                copy_released(self.files / "node", server.directory)
                 self.expect_all(serve_all(server.start()))
                 self.assertIn(f"DB loaded from {source}", server.log())
 
     def test_the_payloads(self):
         server = self.node()
-        for path in (FILES / "payloads").glob("*.dump"):
+        for path in (self.files / "payloads").glob("*.dump"):
             server.call("RESTORE", path.stem.replace("_", ":"), 0, path.read_bytes())
         self.expect_documents(server)
 
     def test_the_backup_fills_a_cluster_of_another_size(self):
         target = self.routed(2, 0).servers[0]
-        Program("restore", "--from", FILES / "backups", "--to", uri(target)).result()
+        Program("restore", "--from", self.files / "backups", "--to", uri(target)).result()
         self.expect_all(self.raw(target))
 
     def test_the_archive_is_restored_at_two_times(self):
         target = self.routed(2, 0).servers[0]
         client = self.raw(target)
-        Program("restore", "--from", FILES / "archive", "--to", uri(target), "--at", "2027-01-03T14:03:52.791Z").result()
+        Program("restore", "--from", self.files / "archive", "--to", uri(target), "--at", self.time_of_the_base).result()
         self.assertEqual(client.call("JSON.GET", "item:1", "$.price"), b"[4]")
         self.assertEqual(client.call("FT.SEARCH", "shop", "@price:[0 10]", "NOCONTENT"), [1, b"item:1"])
         self.assertEqual(client.call("FT._LIST"), [b"items"])
-        Program("restore", "--from", FILES / "archive", "--to", uri(target), "--at", "latest", "--replace").result()
+        Program("restore", "--from", self.files / "archive", "--to", uri(target), "--at", "latest", "--replace").result()
         self.expect_all(client)
+
+
+class ReleasedDocumentsWithChecksums(ReleasedDocuments):
+    files = RELEASED / "0a889af4/documents"
+    time_of_the_base = "2027-01-05T14:13:36.572Z"

@@ -4,11 +4,11 @@ import shutil
 import tempfile
 from pathlib import Path
 
-from compat import last_release
+from compat import features, last_release
 from compat.test_files import EVERY_TYPE, LIBRARY
 from integration.lib import resp
 from integration.lib.marks import slow
-from integration.lib.server import BINARIES, VERSION
+from integration.lib.server import BINARIES, VERSION, folder_for_programs
 from integration.lib.wait import hold, until
 from integration.test_operator import OperatorCase
 from integration.test_rollout import Counter
@@ -18,14 +18,19 @@ READ = {"string": ["GET"], "hash": ["HGETALL"], "list": ["LRANGE", 0, -1], "set"
         "zset": ["ZRANGE", 0, -1, "WITHSCORES"], "stream": ["XRANGE", "-", "+"]}
 
 
+def info_of(node):
+    return dict(line.split(":", 1) for line in node.call("INFO", "everything", "guccho").decode().split() if ":" in line)
+
+
 def version_of(node):
-    return dict(line.split(":", 1) for line in node.call("INFO", "everything", "guccho").decode().split() if ":" in line)[
-        "guccho_version"]
+    return info_of(node)["guccho_version"]
 
 
 def fill(node):
     with resp.Connection(node.router_port) as client:
         client.call("FUNCTION", "LOAD", LIBRARY)
+        features.add(client)
+        features.share_settings(client)
         for database in (0, 3):
             client.call("SELECT", database)
             for tag in TAGS:
@@ -48,21 +53,19 @@ def filled_keys(node):
 
 @slow
 class Upgrade(OperatorCase):
-    release = last_release.VERSION
-
     def install(self, source):
         """As a package does: each new program takes the name of the old one, whose processes go on."""
-        for name in last_release.RELEASES[self.release].programs:
+        for name in last_release.PROGRAMS:
             Path(shutil.copy(Path(source, name), self.installed / "new")).replace(self.installed / name)
 
     def roll(self, primaries, **spec):
         self.assertNotEqual(VERSION, last_release.VERSION, "after a release, ./dev version gives the next work its number")
-        self.installed = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="guccho-installed-")))
+        self.installed = Path(folder_for_programs(self.enterContext(tempfile.TemporaryDirectory(prefix="guccho-installed-"))))
         guccho = self.installed / "guccho"
-        self.install(last_release.tree(self.release) / last_release.BINARIES)
+        self.install(last_release.tree() / last_release.BINARIES)
         cluster = self.local(primaries, 1, **spec).up(program=guccho).wait_settled()
         before = cluster.nodes()
-        self.assertEqual({version_of(node) for node in before}, {self.release})
+        self.assertEqual({version_of(node) for node in before}, {last_release.VERSION})
         fill(before[0])
         data = filled_keys(before[0])
         self.assertEqual(len(data), 2 * len(TAGS) * 16 + 1)
@@ -85,13 +88,25 @@ class Upgrade(OperatorCase):
         self.assertEqual(counter.problems, [])
         self.assertEqual([node.id for node in cluster.nodes()], [node.id for node in before])
         self.assertEqual(filled_keys(before[0]), data)
+        for node in before:
+            with resp.Connection(node.router_port) as client:
+                features.expect(client)
+            features.wait_settings(node)
         self.assertEqual((cluster.condition("RolloutPending"), cluster.condition("DataLost")), ("False", "False"))
+        until(lambda: {info_of(node)["acknowledge_mode"] for node in before} == {"replica"}, 30, "replies wait for replicas")
+        until(lambda: sum(int(info_of(node)["acknowledge_member"]) for node in before) == primaries, 30, "they are in sync")
+        return cluster
 
     def test_data_in_memory_passes_from_old_nodes_to_new_ones(self):
-        self.roll(3)
+        cluster = self.roll(3)
+        until(lambda: cluster.status()["conditions"]["WritesAtRisk"]["reason"] == "NoLog", 10, "only the files are missing")
+        self.assertIn("Set spec.persistence.mode to log", cluster.status()["conditions"]["WritesAtRisk"]["message"])
 
     def test_new_nodes_of_a_small_cluster_start_on_the_old_files(self):
-        self.roll(1, persistence={"mode": "log"})
+        cluster = self.roll(1, persistence={"mode": "log"})
+        until(lambda: "WritesAtRisk" not in cluster.status()["conditions"], 10, "the cluster has the whole promise")
+        until(lambda: all(node.call("CONFIG", "GET", "appendfsync")[1] == b"auto" for node in cluster.nodes()), 10,
+              "the AOF is synced as the promise needs")
 
     def test_writes_and_reads_that_wait_for_replicas_go_on(self):
         self.roll(2, durability={"acknowledge": "replica", "linearizableReads": True})

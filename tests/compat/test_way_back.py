@@ -4,13 +4,14 @@ import itertools
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from compat import last_release
+from compat import features, last_release
 from compat.differential.generator.orders import OrderSearch
 from compat.differential.generator.test_concurrent import ConcurrentCase
 from integration.lib import zones
 from integration.lib.bank import Bank
 from integration.lib.marks import slow
 from integration.lib.members import wait_members
+from integration.lib.resp import Connection
 from integration.lib.router import routed_cluster
 from integration.lib.server import GUCCHO, Kind
 from integration.lib.transfer import everything, expect_same, fill
@@ -19,8 +20,8 @@ from integration.test_rollout import Counter
 from integration.test_zones import ZoneCase
 
 
-def released_kind(version=last_release.VERSION):
-    return Kind("guccho", last_release.program("guccho-node", version), {})
+def released_kind():
+    return Kind("guccho", last_release.program("guccho-node"), {})
 
 
 def restart_as(kind, server, cluster):
@@ -32,13 +33,8 @@ def restart_as(kind, server, cluster):
 
 @slow
 class UnderRandomCommands(ConcurrentCase):
-    release = last_release.VERSION
-
-    def is_older(self):
-        return self.release == last_release.OLDER_VERSION
-
-    def expect_an_order(self, is_mixed):
-        operations = self.play_round(beside_older_release=is_mixed and self.is_older())
+    def expect_an_order(self):
+        operations = self.play_round()
         self.assertIsNotNone(operations, "a command got UNCERTAIN")
         self.assertFalse(OrderSearch(self.model, operations).failure())
 
@@ -47,29 +43,27 @@ class UnderRandomCommands(ConcurrentCase):
             self.clients = [self.player(other.router_port) for other in cluster.servers if other is not server][1:]
             restart = self.restarter.submit(restart_as, kind, server, cluster)
             while not restart.done():
-                self.expect_an_order(is_mixed=True)
+                self.expect_an_order()
             restart.result()
 
     def test_one_order_explains_all_replies(self):
         self.restarter = self.enterContext(ThreadPoolExecutor(1))  # a node ends with the thread that has started it
-        cluster = self.form(kinds=[released_kind(self.release)] * 6, acknowledge="replica", linearizable_reads="yes",
-                            has_json=not self.is_older())
+        cluster = self.form(kinds=[released_kind()] * 6, acknowledge="replica", linearizable_reads="yes")
         wait_members(cluster)
         self.roll(cluster, GUCCHO)
-        until(lambda: all(f"guccho-{self.release}".encode() not in server.call("CLUSTER", "INFO") for server in cluster.servers),
-              30, "each node knows of the upgrade")
+        released = f"guccho-{last_release.VERSION}".encode()
+        until(lambda: all(released not in server.call("CLUSTER", "INFO") for server in cluster.servers), 30,
+              "each node knows of the upgrade")
         for _ in range(30):
-            self.expect_an_order(is_mixed=False)
-        self.roll(cluster, released_kind(self.release))
+            self.expect_an_order()
+        self.roll(cluster, released_kind())
 
 
 @slow
 class WayBack(ZoneCase):
-    release = last_release.VERSION
-
     def setUp(self):
         super().setUp()
-        self.old = released_kind(self.release)
+        self.old = released_kind()
         self.form(zones.spread(routed_cluster(3, 1, kinds=[self.old] * 6, io_threads=1, acknowledge="replica", appendonly="yes")))
         wait_members(self.nodes)
 
@@ -117,6 +111,20 @@ class WayBack(ZoneCase):
         self.roll(GUCCHO)
         expect_same(everything(self.nodes.current_primaries()), wanted)
         self.assertEqual([file for server in self.nodes.servers for file in Path(server.directory).glob("set-aside/*.rdb")], [])
+
+    def test_each_node_serves_search_and_filters_and_gets_the_shared_settings(self):
+        def expect_at_each_node():
+            for server in self.nodes.servers:
+                with Connection(server.router_port) as client:
+                    features.expect(client)
+                features.wait_settings(server)
+
+        with Connection(self.nodes.servers[0].router_port) as client:
+            features.add(client)
+            features.share_settings(client)
+        self.roll(GUCCHO, expect_at_each_node)
+        self.roll(self.old, expect_at_each_node)
+        expect_at_each_node()
 
     def test_the_voters_stay_chosen(self):
         def expect_chosen():

@@ -27,7 +27,7 @@ class MemberCase(RouterCase):
 class Replies(MemberCase):
     @slow
     def test_writes_and_reads_wait_for_a_stalled_member_and_nothing_else_does(self):
-        primary, replica = self.shard(cluster_node_timeout=15000, io_threads=2)
+        primary, replica = self.shard(cluster_node_timeout=15000, router_max_wait=30000, io_threads=2)
         replica.freeze()
         writer = self.sent(primary, "SET", KEY, 1)
         until(lambda: primary.info("guccho")["unacknowledged_bytes"] != "0", 10, "the write has run")
@@ -38,7 +38,7 @@ class Replies(MemberCase):
         self.assertEqual((writer.read(), reader.read()), ("OK", b"1"))
 
     def test_a_deposed_primary_never_answers_a_write_that_its_successor_lacks(self):
-        primary, stalled, successor = self.shard(1, 2, cluster_node_timeout=15000)
+        primary, stalled, successor = self.shard(1, 2, cluster_node_timeout=15000, router_max_wait=30000)
         stalled.freeze()
         writer = self.sent(primary, "SET", KEY, 1)
         self.assertFalse(writer.has_input(0.1))
@@ -47,7 +47,7 @@ class Replies(MemberCase):
 
     @slow
     def test_the_writers_of_a_stalled_shard_take_bounded_memory(self):
-        primary, replica = self.shard(cluster_node_timeout=15000)
+        primary, replica = self.shard(cluster_node_timeout=15000, router_max_wait=30000)
         replica.freeze()
         writers = [self.sent(primary, "SET", KEY, "x" * 100_000) for _ in range(500)]
         until(lambda: primary.info("clients")["blocked_clients"] != "0", 10, "writers wait")
@@ -120,7 +120,7 @@ class Members(MemberCase):
         self.assertEqual(self.nodes.owner_of(0).call("GET", KEY), b"1")
 
     def test_a_running_cluster_switches_it_on_and_off(self):
-        cluster = self.routed(3, 1)
+        cluster = self.routed(3, 1, acknowledge="primary")
         primary = cluster.owner_of(0)
         replica = cluster.replicas_of(primary)[0]
         for server in cluster.servers:
@@ -142,19 +142,16 @@ class Members(MemberCase):
 
 
 class Refusals(MemberCase):
-    def test_orders_that_could_lose_writes(self):
-        primary, replica = self.shard(1, 2)[:2]
-        for server, words, way_out in ((replica, "FAILOVER FORCE", "ACCEPT-LOSS"), (replica, "FAILOVER TAKEOVER", "ACCEPT-LOSS"),
-                                       (primary, "BUMPEPOCH", "acknowledge primary"),
-                                       (primary, f"SETSLOT 0 MIGRATING {replica.node_id()}", "MIGRATESLOTS")):
-            self.assertRegex(str(server.ask("CLUSTER", *words.split())), f"could lose acknowledged writes.*{way_out}")
+    def test_a_node_of_another_server_cannot_join(self):
+        primary = self.shard(1, 2)[0]
         stranger = self.server(REDIS)
         stranger.call("CLUSTER", "MEET", "127.0.0.1", primary.port)
         until(lambda: "AcknowledgeUnknown" in primary.log(), 10, "the handshake is refused")
         self.assertEqual(len(primary.cluster_nodes()), 3)
 
     @slow
-    def test_clusters_that_cannot_keep_the_promise(self):
-        for cluster, why in ((self.cluster(1, 1), "fewer than three voters"),
-                             (self.cluster(3, 0, kinds=[None, None, REDIS]), r"\(redis\) does not know")):
-            self.assertRegex(str(cluster.servers[0].ask("CONFIG", "SET", "acknowledge", "replica")), why)
+    def test_a_cluster_that_cannot_keep_the_promise(self):
+        node = self.cluster(3, 0, kinds=[None, None, REDIS]).servers[0]
+        self.assertRegex(str(node.ask("CONFIG", "SET", "acknowledge", "replica")), r"\(redis\) does not know")
+        info = node.info("guccho")
+        self.assertEqual((info["acknowledge_mode"], info["acknowledge_fallback"]), ("primary", "OtherServer"))

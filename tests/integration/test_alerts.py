@@ -52,8 +52,9 @@ class Story:
 
     def serve(self, pod, slots, *times):
         for name, value in {"up": 1, "guccho_slots_owned": slots, "redis_cluster_slots_ok": 16384,
-                            "redis_cluster_slots_assigned": 16384, "redis_memory_used_bytes": 10, "redis_memory_max_bytes": 100,
-                            "guccho_failovers_total": 0, "guccho_suspicions_total": 0}.items():
+                            "redis_cluster_slots_assigned": 16384, "redis_memory_used_bytes": 10,
+                            "guccho_memory_data_limit_bytes": 100, "guccho_failovers_total": 0,
+                            "guccho_suspicions_total": 0}.items():
             self.node(pod, name, value, *times)
         self.node(pod, "redis_connected_slave_lag_seconds", 0 if slots else None, *times, slave_state="online")
 

@@ -155,7 +155,11 @@ class Restores(ArchiveCase):
              for each in */log/*; do tail -n +2 "$each" | age -d -i "$0" | zstd -d; done""", key], cwd=archive.place)
         self.assertIn(b"1 keys read", output)
         self.assertIn(b"second secret", output)
-        key.write_bytes(key.read_text().replace("\n", " \r\n").encode("utf-16"))
+        edited = key.read_text().replace("\n", " \r\n")
+        key.write_bytes(edited.encode("utf-16"))
+        self.assertRegex(Program("backup", "verify", "--in", archive.place, "--identity", key).error(),
+                         f"{key.name}: .*save it as UTF-8")
+        key.write_bytes(edited.encode("utf-8-sig"))
         Program("backup", "verify", "--in", archive.place, "--identity", key).result()
         self.assertIn("age1wrong", Program("backup", "--from", uri(node), "--to", archive.place, "--encrypt-to",
                                            "age1wrong").error())

@@ -45,7 +45,7 @@ class OfTheCluster(ArchiveCase):
             self.expect_restored(archive, target, at, wanted)
 
     def test_the_writes_that_a_failover_loses_stay_in_the_archive(self):
-        (cluster, port), (target, _) = self.routed(3, 1), self.routed(1)
+        (cluster, port), (target, _) = self.routed(3, 1, acknowledge="primary"), self.routed(1)
         primary, replica = cluster.servers[1], cluster.servers[4]
         archive = self.archive(cluster.servers[0])
         count_up(port)

@@ -49,9 +49,9 @@ class Writer(threading.Thread):
 
 
 class BusyPrimary(Case):
-    def formed(self, primaries, replicas):
+    def formed(self, primaries, replicas, **directives):
         return self.cluster(primaries, replicas, io_threads=3, busy_reply_threshold=THRESHOLD_MS,
-                            cluster_node_timeout=TIMEOUT_MS)
+                            cluster_node_timeout=TIMEOUT_MS, **directives)
 
     def make_busy(self, server, key):
         endless = Endless(server, "EVAL", ENDLESS, 1, key)
@@ -100,7 +100,7 @@ class BusyPrimary(Case):
 
     @slow
     def test_good_replicas_are_counted_meanwhile(self):
-        cluster = self.formed(1, 2)
+        cluster = self.formed(1, 2, acknowledge="primary")
         primary, kept, again = cluster.servers
         (busy,), (key,), _ = keys_of_workers(1)
         primary.call("CONFIG", "SET", "min-replicas-max-lag", 2, "min-replicas-to-write", 1)

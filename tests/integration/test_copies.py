@@ -45,7 +45,7 @@ def cut_off(replica):
 
 class CopiesCase(TransferCase):
     def form(self, **directives):
-        self.nodes = self.cluster(3, 1, io_threads=1, **directives)
+        self.nodes = self.cluster(3, 1, io_threads=1, **{"acknowledge": "primary", **directives})
         self.primary, self.replica = self.nodes.servers[0], self.nodes.servers[3]
         write(self.primary, "first")
         self.nodes.wait_replicated()

@@ -6,9 +6,10 @@ from pathlib import Path
 from unittest import mock
 
 from integration.lib.case import Case
+from integration.lib.tls import Certificates
 from integration.lib.wait import until
 
-FORMS = [("utf-8", "\r\n"), ("utf-8", "\r"), ("utf-8-sig", "\r\n"), ("utf-16", "\r\n"), ("latin-1", "\n")]
+FORMS = [("utf-8", "\r\n"), ("utf-8", "\r"), ("utf-8-sig", "\r\n"), ("latin-1", "\n")]
 
 
 class Daemon(Case):
@@ -58,6 +59,35 @@ class Daemon(Case):
                 self.assertEqual((info["hz"], info["maxmemory"]), ("20", str(1 << 30)))
                 self.assertEqual(server.call("AUTH", "team", "word"), "OK")
                 server.kill()
+
+    def test_a_file_in_utf16_is_refused_by_name(self):
+        server = self.stopped()
+        more, users = Path(server.directory, "more.conf"), Path(server.directory, "users.acl")
+        more.write_text("hz 20\n")
+        users.write_text("user team on >word +@all\n")
+        tls = Certificates(server.directory)
+        server.directives.update(tls.directives() | {"tls-cluster": "no"}, include=more, aclfile=users, appendonly="yes")
+        server.start().terminate()
+        manifest = next(Path(server.directory).glob("*/*.manifest"))
+        for file in (more, users, manifest, Path(tls.certificate), Path(tls.key), Path(tls.ca)):
+            text = file.read_text()
+            for encoding in ("utf-16", "utf-16-le", "utf-16-be"):
+                with self.subTest(file=file.name, encoding=encoding):
+                    file.write_text(text, encoding, newline="\r\n")
+                    server.start(wait=False)
+                    self.assertEqual(server.process.wait(20), 1)
+                    self.assertRegex(server.log().splitlines()[-1], f"{file.name}.*save it as UTF-8")
+            file.write_text(text, "utf-8-sig", newline="\r\n")
+        server.start()
+        self.assertEqual(server.call("AUTH", "team", "word"), "OK")
+
+    def test_a_rewrite_leaves_a_configuration_in_utf16_alone(self):
+        server = self.server()
+        file = Path(server.directory, "redis.conf")
+        saved = file.read_text().encode("utf-16")
+        file.write_bytes(saved)
+        self.assertRegex(str(server.ask("CONFIG", "REWRITE")), "redis.conf.*save it as UTF-8")
+        self.assertEqual(file.read_bytes(), saved)
 
     def test_a_rewritten_configuration_stays_private_and_linked(self):
         server = self.server()

@@ -47,9 +47,23 @@ class Up(unittest.TestCase):
         for name in ("dev", "CMakePresets.json"):
             shutil.copy(os.path.join(ROOT, name), project)
         program(os.path.join(project, "build", "release", "bin", "guccho"), SHOWS)
-        for tool in ("cmake", "ninja"):  # nothing is built
-            program(os.path.join(directory, "bin", tool), "#!/bin/sh\n")
+        for tool in ("cmake", "ninja"):  # nothing is built, and an empty cache has no other CMake
+            program(os.path.join(directory, "bin", tool), "#!/bin/sh\necho version 99\n")
         done = subprocess.run([os.path.join(project, "dev"), "up", "demo.yaml", "--state", "s"], cwd=here, text=True,
                               stdin=subprocess.DEVNULL, capture_output=True, timeout=30,
-                              env={**os.environ, "PATH": f"{directory}/bin:{os.environ['PATH']}"})
+                              env={**os.environ, "PATH": f"{directory}/bin:{os.environ['PATH']}", "XDG_CACHE_HOME": directory})
         self.assertEqual(done.stdout.splitlines()[-1:], [f"{here}: up -f demo.yaml --state s"], done.stderr)
+
+
+class Tools(unittest.TestCase):
+    def test_an_old_compiler_without_micromamba_is_named_before_anything_is_built(self):
+        with tempfile.TemporaryDirectory(prefix="guccho-dev-") as project:
+            dev = shutil.copy(os.path.join(ROOT, "dev"), project)
+            program(os.path.join(project, "bin", "c++"), "#!/bin/sh\necho 15.2.0\n")
+            for name in "bash dirname readlink nproc apt-get dpkg-query sort mkdir flock uname".split():
+                os.symlink(shutil.which(name), os.path.join(project, "bin", name))
+            done = subprocess.run([dev, "build"], env={"PATH": f"{project}/bin", "HOME": project}, text=True,
+                                  capture_output=True, timeout=30)
+            self.assertEqual(done.returncode, 1)
+            self.assertRegex(done.stderr, "GCC 16 is not on the PATH.*micromamba")
+            self.assertNotIn("build", os.listdir(project))

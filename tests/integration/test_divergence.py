@@ -53,7 +53,7 @@ class Divergence(Case):
 
     @slow
     def test_it_neither_acknowledges_nor_stands_for_election(self):
-        cluster = self.cluster(3, 1)
+        cluster = self.cluster(3, 1, acknowledge="primary")
         primary, replica = cluster.servers[0], cluster.servers[3]
         replica.call("CONFIG", "SET", "cluster-replica-no-failover", "yes")
         link = self.replace(primary).accept()

@@ -161,7 +161,7 @@ class SmallElectorates(Case):
         primary.kill()
         hold(lambda: replica.role() == "slave", 5 * NODE_TIMEOUT_MS / 1000, "nobody can vote for the replica")
         # What a supervisor orders that saw the process end.
-        self.assertEqual(replica.call("CLUSTER", "FAILOVER", "TAKEOVER"), "OK")
+        self.assertEqual(replica.call("CLUSTER", "FAILOVER", "TAKEOVER", "ACCEPT-LOSS"), "OK")
         cluster.wait_failover(0, primary)
         writer.verify()
 

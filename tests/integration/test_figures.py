@@ -33,6 +33,8 @@ NOT_DRIVEN = {"uptime_in_days": "takes a day", "mem_kernel": "needs a control gr
               "replica_lacks_bloom": "needs a Redis as a replica, as in test_older_replicas.py",
               "replica_lacks_json": "needs a Redis as a replica, as in test_older_replicas.py",
               "replica_lacks_field_expiry": "needs a Redis as a replica, as in test_field_expiry.py",
+              "acknowledge_fallback": "needs a Redis as a member, as in test_acknowledge.py",
+              "acknowledge_syncs": "needs a second machine, as in test_defaults.py",
               "set_aside_copies": "needs a lost copy, as in test_copies.py",
               "set_aside_tails": "needs a lost tail, as in test_copies.py"}
 
@@ -44,7 +46,9 @@ class Figures(Case):
 
     def look(self, *servers):
         for server in servers:
-            lines = {**server.info("everything"), **server.info("guccho"), **server.cluster_info()}
+            lines = {**server.info("everything"), **server.info("guccho")}
+            if lines["cluster_enabled"] == "1":
+                lines |= server.cluster_info()
             for name, value in lines.items():
                 several = ROW_OF_LINE.fullmatch(name)
                 self.seen[several[several.lastindex] if several else name].add(value)
@@ -70,7 +74,8 @@ class Figures(Case):
 
     @slow
     def test_each_moves_or_says_why_not(self):
-        cluster = Cluster(3, 1, io_threads=2, cluster_require_full_coverage="no", router_max_wait=50, repl_backlog_size="1mb")
+        cluster = Cluster(3, 1, io_threads=2, cluster_require_full_coverage="no", router_max_wait=50, repl_backlog_size="1mb",
+                          acknowledge="primary")
         self._started.append(cluster)
         self.addCleanup(cluster.remove)
         for server in cluster.servers:
@@ -87,10 +92,27 @@ class Figures(Case):
         self.data_files()
         self.memory_limit()
         self.search()
+        self.bus()
         table = [line.split("\t") for line in subprocess.check_output(f"{BINARIES}/metrics_table", text=True).splitlines()]
         rows = [(name, why) for _, field, metric, _, why in table if field not in NOT_DRIVEN for name in (field, metric) if name]
         self.assertEqual([(name, why, list(self.seen[name])[:2]) for name, why in rows
                           if (len(self.seen[name]) > 1) == bool(why)], [])
+
+    def bus(self):
+        port = ports.take()[0]
+        server, other = Server(router_port=port), self.server()
+        self.addCleanup(server.remove)
+        open_pages(server, self.addCleanup)
+        server.start().call("CLUSTER", "ADDSLOTS", 0)
+        server.call("CLUSTER", "MEET", "127.0.0.1", other.port)
+        self.client(port, ("CONFIG", "SET", "timeout", 500))
+        until(lambda: other.call("CONFIG", "GET", "timeout")[1] == b"500", 20, "the other node has the setting")
+        other.call("CONFIG", "SET", "timeout", 600)
+        self.moves(server, "members_with_other_settings", "guccho_members_with_other_settings")
+        other.kill()
+        server.call("CONFIG", "SET", "requirepass", "secret")
+        server.password = "secret"
+        self.moves(server, "bus_protection", "bus_members_without_proof", "guccho_bus_members_without_proof")
 
     def search(self):
         server = Server(cluster=False, io_threads=1)
@@ -257,14 +279,14 @@ class Figures(Case):
 
     def members(self, cluster):
         primary, replica = cluster.servers[0], cluster.servers[3]
-        primary.call("CONFIG", "SET", "acknowledge", "replica")
+        primary.call("CONFIG", "SET", "acknowledge", "replica", "router-max-wait", 10000)
         self.moves(replica, "acknowledge_member", "guccho_acknowledge_member")
         self.moves(primary, "acknowledge_members")
         replica.freeze()
         self.client(primary.port, ("SET", "b", 1))
         self.moves(primary, "unacknowledged_bytes", "guccho_unacknowledged_bytes", "redis_connected_slave_lag_seconds")
         replica.thaw()
-        primary.call("CONFIG", "SET", "acknowledge", "primary")
+        primary.call("CONFIG", "SET", "acknowledge", "primary", "router-max-wait", 50)
         cluster.wait_healthy()
 
     def retry(self, cluster):

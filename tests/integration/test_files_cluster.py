@@ -53,7 +53,7 @@ class Restarts(FilesCase):
 
     @slow
     def test_replicas_that_start_first_with_less_do_not_take_over(self):
-        cluster = self.cluster(1, 2, **ALWAYS)
+        cluster = self.cluster(1, 2, acknowledge="primary", **ALWAYS)
         primary, *replicas = cluster.servers
         for replica in replicas:
             replica.freeze()

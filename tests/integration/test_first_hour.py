@@ -17,7 +17,7 @@ from pathlib import Path
 from integration.lib import ports
 from integration.lib.local import GUCCHO, LocalCluster
 from integration.lib.marks import slow
-from integration.lib.server import BINARIES
+from integration.lib.server import BINARIES, folder_for_programs
 from integration.lib.wait import until
 
 
@@ -69,13 +69,12 @@ class FirstHour(unittest.TestCase):
         cluster = self.cluster(1, 0)
         file = Path(cluster.directory, "password")
         file.write_text("geheim\r\n", "utf-8-sig")
-        cluster.write(version="0.1.0", auth={"passwordFile": str(file)})
+        cluster.write(auth={"passwordFile": str(file)})
         cluster.up().wait_settled()
         self.assertEqual(cluster.node("0-0").call("AUTH", "geheim"), "OK")
-        file.write_text("geheim \r\n", "utf-16")
-        self.assertNotIn("PasswordChangePending", cluster.run("status").stdout)
-        file.write_text("another\n")
-        self.assertIn("PasswordChangePending", cluster.run("status").stdout)
+        file.write_text("another \r\n")
+        client = self.enterContext(cluster.node("0-0").connect())
+        until(lambda: client.ask("AUTH", "another") == "OK", 30, "the node takes the new password")
 
     @slow
     def test_a_busy_port_is_named_and_metrics_ports_come_by_a_rollout(self):
@@ -94,7 +93,7 @@ class FirstHour(unittest.TestCase):
     @slow
     def test_a_node_comes_back_after_its_program_moved(self):
         cluster = self.cluster(1, 1)
-        program = shutil.copy(f"{BINARIES}/guccho-node", cluster.directory)
+        program = shutil.copy(f"{BINARIES}/guccho-node", folder_for_programs(cluster.directory))
         cluster.up("--node-program", program).wait_settled()
         cluster.kill_operator(signal.SIGINT)
         os.remove(program)

@@ -1,5 +1,7 @@
 """The reader port and the Sentinel port. `./dev suites sentinel` runs seven libraries through faults."""
 
+import json
+
 from redis.sentinel import Sentinel
 
 from integration.lib import ports
@@ -98,6 +100,30 @@ class SentinelPort(PortsCase):
             sentinel.call("PSUBSCRIBE", "*")
             self.assertEqual(admin.call("PUBLISH", "news", "secret"), 0)
 
+    def test_tracking_is_accepted_and_reveals_no_key(self):
+        (server,) = self.with_ports(1, 0).servers
+        sentinel = self.at(server, "sentinel")
+        sentinel.call("HELLO", 3)
+        self.assertEqual([sentinel.call("CLIENT", "TRACKING", "ON", mode) for mode in ("OPTIN", "BCAST")], ["OK", "OK"])
+        self.raw(server).call("SET", "secret", 1)
+        self.assertFalse(sentinel.has_input(0.2))
+
+    def test_valkeys_spellings_have_the_same_answers(self):
+        (server,) = self.with_ports(1, 0).servers
+        sentinel = self.at(server, "sentinel")
+        for question in ("GET-MASTER-ADDR-BY-NAME mymaster", "MASTER mymaster", "MASTERS"):
+            of_valkey = question.replace("MASTERS", "PRIMARIES").replace("MASTER", "PRIMARY")
+            self.assertEqual(sentinel.call("SENTINEL", *of_valkey.split()), sentinel.call("SENTINEL", *question.split()))
+        self.assertRegex(sentinel.call("SENTINEL", "CKQUORUM", "mymaster"), "^OK This node serves")
+
+    def test_the_quorum_is_a_majority_of_the_voters(self):
+        first, second, third = self.with_ports(3, 0).servers
+        sentinel = self.at(first, "sentinel")
+        for victim, answer in ((None, "OK 3 usable"), (third, "OK 2 usable"), (second, "NOQUORUM 1 usable")):
+            if victim:
+                victim.kill()
+            until(lambda answer=answer: str(sentinel.ask("SENTINEL", "CKQUORUM", "mymaster")).startswith(answer), 10, answer)
+
     def test_all_name_one_primary_and_tell_when_its_node_dies(self):
         cluster = self.with_ports(3, 1)
         (told,) = {tuple(self.at(server, "sentinel").call(*ADDRESS)) for server in cluster.servers}
@@ -141,6 +167,10 @@ class SentinelPort(PortsCase):
         self.addCleanup(ports.give_back, first, 4)
         cluster.write(local=cluster.spec["local"] | {"firstReaderPort": first, "firstSentinelPort": first + 2})
         cluster.up().wait_settled()
+        self.assertIn(f", reader {first + 1}, sentinel {first + 3}", cluster.run("status").stdout)
+        nodes = json.loads(cluster.run("status", "--json").stdout)["nodes"]
+        self.assertEqual([(node["readerPort"], node["sentinelPort"]) for node in nodes],
+                         [(first, first + 2), (first + 1, first + 3)])
         sentinel = Sentinel([("127.0.0.1", first + 3)])
         sentinel.master_for("mymaster").set(A, 1)
         self.assertEqual(sorted(port for _, port in sentinel.discover_slaves("mymaster")), [first, first + 1])

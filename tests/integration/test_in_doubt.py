@@ -125,13 +125,13 @@ class InDoubt(RouterCase):
             self.assertEqual(mover.read(), "NOKEY")
 
     def test_after_a_loss_a_cache_aborts(self):
-        self.begin()
+        self.begin(acknowledge="primary")
         self.prepare(decides=False, lineage=7)
         self.decider.call("CLIENT", "UNPAUSE")
         self.expect(committed=False)
 
     def test_after_a_loss_an_administrator_decides(self):
-        self.begin(acknowledge="replica")
+        self.begin()
         self.prepare(decides=False, lineage=7)
         self.decider.call("CLIENT", "UNPAUSE")
         until(lambda: "has lost its data" in str(self.owner.ask("GET", A)), 10, "the owner has the answer")

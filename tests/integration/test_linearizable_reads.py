@@ -53,7 +53,7 @@ class LinearizableReads(RouterCase):
             until(lambda: self.primary.role() == "slave", 10, "the roles have changed")
 
     def test_it_refuses_settings_that_would_break_its_promise(self):
-        server = self.server()
+        server = self.server(acknowledge="primary")
         self.assertRegex(str(server.ask("CONFIG", "SET", "linearizable-reads", "yes")), "needs 'acknowledge replica'")
         server.call("CONFIG", "SET", "linearizable-reads", "yes", "acknowledge", "replica")
         self.assertRegex(str(server.ask("CONFIG", "SET", "router-read-from", "nearest")), "needs 'router-read-from primary'")

@@ -133,7 +133,7 @@ class Changes(LiveCase):
         self.assertRegex(str(admin.ask("ACL", "SETUSER", "guccho:node", ">mine")), "reserved")
         self.assertRegex(str(admin.ask("CONFIG", "SET", "cluster-announce-ip", "127.0.0.9")), "the operator chooses")
         # The nodes do not depend on the default user.
-        self.assertEqual(admin.call("ACL", "SETUSER", "default", "-psync", "-cluster"), "OK")
+        self.at_all_nodes("ACL", "SETUSER", "default", "-psync", "-cluster")
         self.at_all_nodes("CLIENT", "KILL", "TYPE", "replica")
         cluster.wait_settled()
 
@@ -226,13 +226,13 @@ class Tls(LiveCase):
 
     def test_a_stranger_cannot_join_a_closed_bus(self):
         cluster = self.start(1, nodeTLS="Bus").up().wait_settled()
-        stranger, member = self.server(), cluster.nodes()[0]
+        stranger, member = self.server(password="first"), cluster.nodes()[0]
         stranger.call("CLUSTER", "MEET", "127.0.0.1", member.port)
         admin = self.connect(member.port)
         admin.call("CLUSTER", "MEET", "127.0.0.1", stranger.port)
         hold(lambda: stranger.node_id().encode() not in admin.call("CLUSTER", "NODES")
              and member.id.encode() not in stranger.call("CLUSTER", "NODES"), 2, "the two do not know each other")
-        # The same orders work once the bus is open.
+        # Its password is enough once the bus needs no certificate.
         self.change(nodeTLS="None")
         until(lambda: stranger.call("CLUSTER", "MEET", "127.0.0.1", member.port)
               and member.id.encode() in stranger.call("CLUSTER", "NODES"), 30, "the stranger has joined")

@@ -6,12 +6,17 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from integration.lib.local import running
+from integration.lib import local
 from integration.lib.marks import slow
+from integration.lib.resp import ReplyError
 from integration.lib.router import RouterCase
 from integration.lib.server import GUCCHO, REDIS, Server
 from integration.lib.tls import Certificates
 from integration.lib.wait import until
+
+DISABLED = "ERR This instance has cluster support disabled"
+ENABLE = ("CONFIG", "SET", "cluster-enabled", "yes")
+DISABLE = ("CONFIG", "SET", "cluster-enabled", "no")
 
 
 def cluster_tool(*arguments):
@@ -22,6 +27,88 @@ def cluster_tool(*arguments):
 class LoneNode(RouterCase):
     def lone(self, **directives):
         return self.server(cluster=False, io_threads=2, **directives)
+
+    def enabled(self, **directives):
+        """A node alone that may join a cluster."""
+        server = self.lone(**directives)
+        server.call(*ENABLE)
+        return server
+
+    def test_it_answers_as_a_redis_server_without_cluster_support(self):
+        def answers(server):
+            requests = [("CLUSTER", "SLOTS"), ("CLUSTER", "INFO"), ("CLUSTER", "KEYSLOT", "a"), ("ASKING",), ("FAILOVER",),
+                        ("FAILOVER", "ABORT"), ("INFO", "cluster"), ("CONFIG", "GET", "cluster-enabled"),
+                        ("EVAL", "return redis.pcall('CLUSTER', 'NODES')", 0), ("MULTI",), ("CLUSTER", "SHARDS"), ("PING",)]
+            with server.connect() as client:
+                return [str(reply) for reply in [*(client.ask(*request) for request in requests), *client.ask("EXEC")]]
+
+        ours, wanted = self.lone(), answers(self.server(REDIS, cluster=False))
+        self.assertEqual(answers(ours), wanted)
+        ours.call("SET", "a", 1)
+        self.assertEqual(answers(ours), wanted)
+
+    def test_it_refuses_each_public_subcommand_of_cluster_except_myid(self):
+        server = self.lone()
+        with server.connect(protocol=3) as client:
+            docs = client.call("COMMAND", "DOCS", "cluster")[b"cluster"][b"subcommands"]
+            public = {name for name, doc in docs.items() if not doc[b"summary"].startswith(b"Internal")}
+            served = [name for name, arity, *_ in client.call("COMMAND", "INFO", *public)
+                      if str(client.ask(*name.split(b"|"), *[1] * (abs(arity) - 2))) != DISABLED]
+        self.assertEqual(served, [b"cluster|myid"])
+        self.assertGreater(len(public), 30)
+
+    def test_guccho_top_watches_it_with_the_rights_that_the_manual_lists(self):
+        server = self.lone()
+        rights = "+info +hotkeys|top +slowlog|get +client|list +client|setinfo +cluster|nodes +cluster|myid"
+        server.call("ACL", "SETUSER", "watch", "on", ">secret", "%R~*", *rights.split())
+        screen = subprocess.check_output([local.GUCCHO, "top", "--once", "--interval", "0.2", "--from",
+                                          f"redis://watch:secret@127.0.0.1:{server.port}"], text=True, timeout=60)
+        self.assertIn(f"127.0.0.1:{server.port}", screen)
+        self.assertNotIn("!", screen)
+
+    def test_it_replays_a_flushslot_of_its_aof(self):
+        server = self.enabled(appendonly="yes", appendfsync="always")
+        server.call("MSET", "a", 1, "b", 2)
+        server.call("CLUSTER", "FLUSHSLOT", server.call("CLUSTER", "KEYSLOT", "a"))
+        server.kill()
+        self.assertEqual(server.restart().call("MGET", "a", "b"), [None, b"2"])
+
+    def test_it_refuses_a_meet_until_the_cluster_is_enabled(self):
+        for kind in (GUCCHO, REDIS):
+            ours, other = self.lone(), self.server(kind, cluster_node_timeout=1000)
+            ours.call("MSET", "a", 1, "b", 2)
+            other.call("CLUSTER", "MEET", "127.0.0.1", ours.port)
+            until(lambda a=ours: "CONFIG SET cluster-enabled yes" in a.log(), 10, "the refusal names the step")
+            until(lambda b=other: len(b.cluster_nodes()) == 1, 10, "the handshake has ended")
+            self.assertEqual((ours.call("MGET", "a", "b"), ours.info()["cluster_enabled"]), ([b"1", b"2"], "0"))
+
+    def test_enabling_the_cluster_can_be_undone_and_is_not_saved_while_it_is_alone(self):
+        server = self.lone(appendonly="yes", appendfsync="always")
+        server.call("MSET", "a", 1, "b", 2)
+        server.call(*ENABLE)
+        self.assertEqual((server.info()["cluster_enabled"], len(server.call("CLUSTER", "SLOTS"))), ("1", 1))
+        self.assertEqual(server.call("MGET", "a", "b"), [b"1", b"2"])
+        server.call(*DISABLE)
+        self.assertEqual(str(server.ask("CLUSTER", "SLOTS")), DISABLED)
+        server.call(*ENABLE)
+        server.call("CONFIG", "REWRITE")
+        self.assertNotIn("cluster-enabled", Path(server.directory, "redis.conf").read_text())
+        server.kill()
+        self.assertEqual((server.restart().call("MGET", "a", "b"), server.info()["cluster_enabled"]), ([b"1", b"2"], "0"))
+
+    def test_only_a_node_alone_disables_the_cluster(self):
+        member, started_enabled = self.enabled(), self.server()
+        member.call("CLUSTER", "MEET", "127.0.0.1", self.server().port)
+        until(lambda: member.info()["redis_mode"] == "cluster", 10, "it is a member")
+        for server in (member, started_enabled):
+            self.assertIn("can't set immutable config", str(server.ask(*DISABLE, "maxmemory-samples", 7)))
+            self.assertEqual(server.call("CONFIG", "GET", "maxmemory-samples")[1], b"5")
+        self.assertIsInstance(started_enabled.ask(*ENABLE), ReplyError)
+
+    def test_the_router_port_of_a_cluster_refuses_the_directive_and_changes_no_node(self):
+        servers = self.routed(2).servers
+        self.assertIn("can't set immutable config", str(self.raw(servers[0]).ask(*ENABLE, "maxmemory-samples", 7)))
+        self.assertEqual([server.call("CONFIG", "GET", "maxmemory-samples")[1] for server in servers], [b"5", b"5"])
 
     def test_it_serves_any_keys_at_once_and_after_a_restart(self):
         server = self.lone(appendonly="yes", appendfsync="always")
@@ -67,7 +154,7 @@ class LoneNode(RouterCase):
             self.assertTrue(second.stderr)
         finally:
             os.kill(pid, signal.SIGTERM)
-        until(lambda: not running(pid), 20, "it ends")
+        until(lambda: not local.running(pid), 20, "it ends")
         self.assertTrue((folder / "dump.rdb").exists())
 
     def test_a_file_that_relies_on_the_save_points_of_redis_server(self):
@@ -80,7 +167,7 @@ class LoneNode(RouterCase):
         self.assertIn('save ""', Path(server.directory, "redis.conf").read_text())
 
     def test_empty_ones_form_a_cluster_and_a_member_without_its_files_stops_serving(self):
-        servers = [self.lone() for _ in range(3)]
+        servers = [self.enabled() for _ in range(3)]
         cluster_tool("create", *servers)
         until(lambda: str(servers[0].ask("GET", "a")).startswith("MOVED"), 10, "it is a member")
         self.assertIn("set 'cluster-enabled yes'", servers[0].log())
@@ -101,6 +188,7 @@ class LoneNode(RouterCase):
         server = self.lone()
         self.assertEqual((modes(server), server.call("REPLICAOF", "NO", "ONE")), ({"standalone"}, "OK"))
         self.assertRegex(str(server.ask("REPLICAOF", "127.0.0.1", server.port)), "not allowed")
+        server.call(*ENABLE)
         server.call("CLUSTER", "MEET", "127.0.0.1", self.server().port)
         until(lambda: modes(server) == {"cluster"}, 10, "it is a member")
         self.assertRegex(str(server.ask("REPLICAOF", "NO", "ONE")), "not allowed")
@@ -109,14 +197,14 @@ class LoneNode(RouterCase):
         self.assertRegex(str(self.server().ask("SET", "a", 1)), "^CLUSTERDOWN")
 
     def test_one_with_keys_becomes_the_first_node(self):
-        first, second = self.lone(), self.lone()
+        first, second = self.enabled(), self.enabled()
         first.call("MSET", "a", 1, "b", 2)
         cluster_tool("add-node", second, first, "--cluster-slave")
         until(lambda: second.call("DBSIZE") == 2, 20, "the replica has the keys")
         self.assertEqual((first.call("GET", "a"), first.cluster_info()["cluster_slots_ok"]), (b"1", "16384"))
 
     def test_one_with_keys_lists_the_empty_node_that_has_met_it(self):
-        first, second = self.lone(), self.server()
+        first, second = self.enabled(), self.server()
         first.call("SET", "a", 1)
         second.call("CLUSTER", "MEET", "127.0.0.1", first.port)
         until(lambda: second.node_id().encode() in first.call("CLUSTER", "NODES"), 10, "each knows the other")
@@ -124,10 +212,10 @@ class LoneNode(RouterCase):
 
     @slow
     def test_two_that_hold_data_refuse_each_other(self):
-        for other in (self.lone(), self.cluster(1, 0).servers[0], self.cluster(1, 0, kinds=[REDIS]).servers[0]):
+        for other in (self.enabled(), self.cluster(1, 0).servers[0], self.cluster(1, 0, kinds=[REDIS]).servers[0]):
             other.call("SET", "a", "theirs")
             for is_caller in (True, False):
-                ours = self.lone()
+                ours = self.enabled()
                 ours.call("SET", "a", "ours")
                 caller, called = (ours, other) if is_caller else (other, ours)
                 caller.call("CLUSTER", "MEET", "127.0.0.1", called.port)

@@ -9,7 +9,7 @@ from integration.lib.server import BINARIES, Kind
 from integration.lib.slots import slot_of
 from integration.lib.transfer import FAR, Program, uri
 
-WITH_TALLY = Kind("guccho", f"{BINARIES}/tally-node", {})
+WITH_TALLY = Kind("guccho", f"{BINARIES}/tally-node", {"appendonly": "no"})
 SUMS = {"{b}small": -7, "{b}large": 2**62, "{a}other": 42}
 SLOT = slot_of("{b}")  # of the first of two primaries
 

@@ -9,7 +9,7 @@ import time
 from integration.lib.case import Case
 from integration.lib.local import GUCCHO, LocalCluster, running
 from integration.lib.marks import slow
-from integration.lib.server import BINARIES, die_with_parent
+from integration.lib.server import BINARIES, die_with_parent, folder_for_programs
 from integration.lib.wait import hold, until
 
 
@@ -240,7 +240,7 @@ class Commands(OperatorCase):
 
     @slow
     def test_down_says_what_is_lost_and_wants_to_be_meant(self):
-        cluster = self.local(1, 1).up().wait_settled()
+        cluster = self.local(1, 1, persistence={"mode": "none"}).up().wait_settled()
         nodes = [node.pid for node in cluster.nodes()]
         for arguments in ((), ("--purge",)):
             refused = cluster.run("down", *arguments, check=False)
@@ -255,9 +255,7 @@ class Commands(OperatorCase):
     @slow
     def test_down_of_nodes_whose_program_lies_elsewhere(self):
         cluster = self.local(1, 1)
-        alone = os.path.join(cluster.directory, "bin", "guccho")  # without a guccho-node beside it
-        os.mkdir(os.path.dirname(alone))
-        shutil.copy(GUCCHO, alone)
+        alone = shutil.copy(GUCCHO, folder_for_programs(cluster.directory))  # without a guccho-node beside it
         refused = subprocess.run([alone, "up", "--state", cluster.state, "-f", cluster.file], text=True,
                                  stdin=subprocess.DEVNULL, capture_output=True, timeout=30)
         self.assertEqual(refused.returncode, 1)

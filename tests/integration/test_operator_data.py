@@ -30,7 +30,7 @@ class DataCase(OperatorCase):
 
 class FirstSync(DataCase):
     def test_a_primary_that_ends_in_it_is_not_replaced_and_the_loss_is_told(self):
-        cluster = self.filled()
+        cluster = self.filled(persistence={"mode": "none"})
         primary, old = cluster.node("0-0"), cluster.node("0-1")
         # The next replica is refused its sync.
         self.assertEqual(primary.call("ACL", "SETUSER", "default", "-psync"), "OK")

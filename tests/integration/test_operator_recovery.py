@@ -1,10 +1,13 @@
 """The operator after the worst: proof of death in small clusters, all nodes killed at once, other ports."""
 
 import contextlib
+import json
 import os
+import re
 import shutil
 import signal
 import time
+from pathlib import Path
 
 from integration.lib import resp
 from integration.lib.local import parse_identity, running
@@ -98,7 +101,7 @@ class AllAtOnce(OperatorCase):
         until(lambda: not cluster.still_running(), 10, "all are dead")
 
     def test_all_six_come_back_with_slots_and_epochs(self):
-        cluster = self.local(3, 1).up().wait_settled()
+        cluster = self.local(3, 1, persistence={"mode": "none"}).up().wait_settled()
         before = shards(cluster)
         places = {node.place: node.id for node in cluster.nodes()}
         ports_before = {node.port for node in cluster.nodes()}
@@ -217,32 +220,23 @@ class LostData(OperatorCase):
         self.assertEqual(cluster.condition("DataLost"), "False")
 
 
-class ChangedSpec(OperatorCase):
-    @slow
-    def test_a_password_comes_to_all_nodes_of_the_first_release_at_once(self):
-        cluster = self.local(1, 1, version="0.1.0").up().wait_settled()
-        cluster.kill_operator()
-        with open(os.path.join(cluster.directory, "password"), "w") as file:
-            file.write("open sesame\n")
-        cluster.write(replicasPerPrimary=2, auth={"passwordFile": "password"})  # beside the resource's file
-        # A newcomer with the password could not follow a primary without it.
-        cluster.up()
-
-        def in_sync(but_for_pid=None):
-            return [node.in_sync and node.pid != but_for_pid for node in cluster.nodes()] == [True] * 3 and \
-                cluster.condition("Degraded") == "False"
-        until(in_sync, 60, "three nodes are in sync")
-        self.assertEqual([cluster.condition(kind) for kind in ("RolloutPending", "Stalled")], ["True", "True"])
-        killed = cluster.node("0-1").pid
-        cluster.run("kill", "0-1")
-        until(lambda: in_sync(killed), 60, "the killed node is back")
-        self.assertEqual([node.call("PING") for node in cluster.nodes()], ["PONG"] * 3)
+class OldVersion(OperatorCase):
+    def test_a_stopped_state_directory_without_live_settings_starts(self):
+        cluster = self.local(1, 1, persistence={"mode": "log"}).up().wait_settled()
+        next(node for node in cluster.nodes() if owns(node, "key")).call("SET", "key", "value")
         cluster.down()
+        state = Path(cluster.state)
+        for name in ("settings.json", "live-settings"):
+            (state / name).unlink()
+        for config in state.glob("nodes/*/node.conf"):
+            config.write_text(re.sub(r"(?m)^(live-settings-file|hash-seed) .*\n", "", config.read_text()))
+        resource = json.loads((state / "resource.json").read_text())
+        resource["spec"]["version"] = "0.1.0"
+        (state / "resource.json").write_text(json.dumps(resource))
+
         cluster.up(file=False).wait_settled()
-        self.assertEqual(cluster.condition("RolloutPending"), "False")
-        for node in cluster.nodes():
-            with self.assertRaisesRegex(Exception, "NOAUTH"):
-                node.call("GET", "key")
+        self.assertEqual(next(node for node in cluster.nodes() if owns(node, "key")).call("GET", "key"), b"value")
+        self.assertNotIn("ReleaseTooOld", (state / "events.log").read_text())
 
 
 def owns(node, key):

@@ -231,7 +231,7 @@ class Clusters:
         for c in plain:
             nothing_comes(c, 0.1)
         for server in (self.nodes.servers[1], self.nodes.servers[4]):
-            for command in (("SSUBSCRIBE", channel), ("SPUBLISH", channel, "x"), ("SUNSUBSCRIBE", channel)):
+            for command in (("SSUBSCRIBE", channel), ("SPUBLISH", channel, "x")):
                 self.assertEqual(str(server.ask(*command)), f"MOVED {slot_of(channel)} 127.0.0.1:{primary.port}")
 
     def test_a_slot_that_leaves_takes_its_subscribers_along(self):
@@ -255,6 +255,14 @@ class OurCluster(Clusters, Case):
 
 
 if SUBJECT is GUCCHO:
+    class AnySlots(Case):
+        def test_one_command_leaves_the_shard_channels_of_any_slots(self):
+            own, foreign = b"b", b"a"
+            with self.cluster(2, 0).servers[0].connect() as c:
+                c.call("SSUBSCRIBE", own)
+                self.assertEqual([c.call("SUNSUBSCRIBE", foreign, own), c.read()],
+                                 [[b"sunsubscribe", foreign, 1], [b"sunsubscribe", own, 0]])
+
     class MixedCluster(Clusters, Case):
         """Each shard of the first two has a node of either kind."""
         kinds = [GUCCHO, REDIS, GUCCHO, REDIS, GUCCHO, GUCCHO]

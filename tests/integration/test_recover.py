@@ -133,7 +133,7 @@ class Files(TransferCase):
         self.assertIn("No key was changed", self.recover("--apply").end()["result"]["files"][0]["error"])
         self.assertEqual(self.node.call("KEYS", "*"), [b"live"])
 
-    def test_a_tail_of_the_last_release_is_explained(self):
+    def test_a_stored_tail_with_only_commands_is_explained(self):
         (tail,) = RELEASED.rglob("tail-*.aof")
         shutil.copy(tail, self.aside)
         said = subprocess.run([GUCCHO, "recover", "--to", uri(self.node), "--apply"], capture_output=True, text=True, check=True)

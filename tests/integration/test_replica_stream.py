@@ -212,7 +212,7 @@ class SlowWorkers(Stream):
 
         waiting = link.unsent()
         with self.of_idle_worker(replica) as connection:
-            connection.send(resp.encode("CLUSTER", "FAILOVER", "TAKEOVER"))
+            connection.send(resp.encode("CLUSTER", "FAILOVER", "TAKEOVER", "ACCEPT-LOSS"))
             until(lambda: link.unsent() < waiting, 20, "the replica ends the link and reads what has come")
             self.kill_script(replica)
             self.assertEqual(connection.read(), "OK")

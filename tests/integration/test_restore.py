@@ -11,6 +11,7 @@ from pathlib import Path
 from integration.lib.local import GUCCHO
 from integration.lib.marks import slow
 from integration.lib.server import REDIS, ROOT
+from integration.lib.slots import slot_of
 from integration.lib.transfer import FAR, Program, everything, expect_same, fill, run_all, uri
 from integration.lib.transfer_case import TransferCase
 from integration.lib.wait import until
@@ -206,9 +207,7 @@ class Files(RestoreCase):
         self.assertEqual(self.node.call("GET", "k"), b"1")
 
     def test_a_renamed_part_gets_a_warning(self):
-        with self.node.connect() as client:
-            slots = client.pipeline([("CLUSTER", "KEYSLOT", n) for n in range(300)])
-        half = rdb(*(string(b"%d" % n) for n in range(300) if slots[n] < 8192))
+        half = rdb(*(string(b"%d" % n) for n in range(300) if slot_of(str(n)) < 8192))
         self.assertIn("shard seems to be missing", notes(self.restore(half)))
         self.assertIn("base of an AOF", notes(self.restore(rdb(b"\xfa" + text(b"aof-base") + text(b"1")))))
 

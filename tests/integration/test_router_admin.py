@@ -133,7 +133,8 @@ class OneShard(RouterCase):
         lost = primary.node_id()
         primary.kill()
         client = self.raw(replica)
-        for words in ("ACL SETUSER team", "BGSAVE", "LASTSAVE"):
+        self.assertEqual(client.call("ACL", "SETUSER", "team"), "OK")
+        for words in ("BGSAVE", "LASTSAVE"):
             self.assertIn(lost, str(client.ask(*words.split())))
         self.assertIn(b"primaries_not_counted:1", client.call("INFO"))
 

@@ -8,7 +8,7 @@ import redis
 
 from integration.lib import resp, tls
 from integration.lib.marks import slow
-from integration.lib.router import RouterCase, Units, key_in
+from integration.lib.router import RouterCase, Units, key_in, plain_client
 from integration.lib.wait import until
 
 
@@ -19,7 +19,7 @@ class Counter:
     asynchronous, README): such a step back is noted, and allowed once for each key."""
 
     def __init__(self, port, name, count=24):
-        self.client = redis.Redis(port=port, socket_timeout=30)
+        self.client = plain_client(port, socket_timeout=30)
         self.values = {f"{name}:{number}": 0 for number in range(count)}
         self.steps_back, self.problems, self.done, self.slowest = [], [], 0, 0.0
         self._stop = threading.Event()

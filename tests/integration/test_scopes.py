@@ -49,9 +49,13 @@ class Scopes(RouterCase):
         self.assertEqual(arities.keys() - scopes.keys(), set())
         watchers = {number: self.enterContext(servers[number].connect()) for number in (0, 1, 2, 4, 5)}
 
+        def saved_settings(number):
+            """Directives and users travel on the bus, and arrive in this file."""
+            return [line for file in Path(servers[number].directory).glob("*.settings") for line in file.read_text().splitlines()]
+
         def statistics():
             return {number: [line for line in watcher.call("INFO", "commandstats").decode().split()
-                             if not line.startswith(BACKGROUND)] for number, watcher in watchers.items()}
+                             if not line.startswith(BACKGROUND)] + saved_settings(number) for number, watcher in watchers.items()}
 
         def is_quiet():
             before = statistics()

@@ -180,7 +180,8 @@ class Scripts(ScriptCase):
     @slow
     def test_half_a_script_is_not_refused(self):
         """What a script may not begin to write it may go on to write: the replicas were enough when it began."""
-        cluster = self.cluster(1, 1, io_threads=3, min_replicas_to_write=1, busy_reply_threshold=THRESHOLD_MS)
+        cluster = self.cluster(1, 1, io_threads=3, min_replicas_to_write=1, busy_reply_threshold=THRESHOLD_MS,
+                               acknowledge="primary")
         primary, replica = cluster.servers
         body = ("redis.call('set', KEYS[1], 1) local began = redis.call('time')[1] "
                 "repeat until redis.call('time')[1] - began >= 3 return redis.call('incr', KEYS[1])")

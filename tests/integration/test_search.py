@@ -36,6 +36,7 @@ class OnOneNode(Case):
 
     def test_each_way_to_change_a_key(self):
         node = self.indexed()
+        node.call("CONFIG", "SET", "cluster-enabled", "yes")
         for request, wanted in (("HSET k:a n 1", "k:a"), ("COPY k:a k:b", "k:a k:b"), ("RENAME k:a other", "k:b"),
                                 ("RENAME other k:c", "k:b k:c"), ("HSET k:b n wrong", "k:c"), ("HSET k:b n -1", "k:c"),
                                 ("HINCRBY k:b n 1", "k:b k:c"), ("MOVE k:b 1", "k:c"), ("SWAPDB 0 1", "k:b"),

@@ -141,6 +141,7 @@ class Definitions(SearchCase):
         model = self.filled(self.raw(old))
         for name in "abc":
             new.call("FT.CREATE", name, "SCHEMA", "t", "TEXT")
+        new.call("CONFIG", "SET", "cluster-enabled", "yes")
         new.call("CLUSTER", "MEET", "127.0.0.1", old.port)
         cluster.servers.append(new)
         cluster.wait_healthy()

@@ -60,10 +60,12 @@ class Sites(Case):
         server = self.pod("shop-0-0", "web").start()
         server.terminate()
         volume = Path(server.directory)
-        for folder in (volume, volume / "admin"):
-            folder.chmod(0o2770)
+        volume.chmod(0o777)  # as a hostPath volume
+        (volume / "admin").chmod(0o2770)
+        (volume / "nodes.conf").chmod(0o644)
         server.restart()
         server.terminate()  # a running node renames its temporary files
         files = [*volume.glob("appendonlydir/*"), *volume.glob("nodes.conf*"), volume / "appendonlydir"]
         self.assertEqual([file.name for file in files if not file.stat().st_mode & stat.S_IWGRP], [])
+        self.assertEqual([file.name for file in files if file.stat().st_mode & stat.S_IRWXO], [])
         self.assertEqual(stat.S_IMODE((volume / "admin").stat().st_mode) & 0o077, 0)

@@ -121,12 +121,12 @@ class Transactions(SpanCase):
         for reply in (self.client.ask(*words), self.first.ask(*words)):
             self.assertRegex(str(reply), "wrong number of arguments")
 
-    def test_a_step_of_release_0_2_0_runs_nothing(self):
+    def test_a_step_that_cannot_be_parsed_runs_nothing(self):
         with self.first.connect() as link:
             link.call("CLUSTER", "ROUTER", "HELLO")
-            opening = ("MULTI", "LASTPART", 1, 1, "READ", self.second.node_id(), 0)
-            replies = link.pipeline([opening, ("SET", A, "written"), ("EXEC",)])
-        self.assertEqual([str(reply).split()[0] for reply in replies], ["CROSSSLOT", "QUEUED", "EXECABORT"])
+            negative_time = ("MULTI", "PART", 1, 1, "READ", self.second.node_id(), 0, -30, 0, "")
+            replies = link.pipeline([("MULTI",), negative_time, ("SET", A, "written"), ("EXEC",)])
+        self.assertEqual([str(reply).split()[0] for reply in replies], ["OK", "ERR", "QUEUED", "EXECABORT"])
         self.assertNotEqual(self.client.call("GET", A), b"written")
 
 

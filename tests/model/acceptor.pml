@@ -7,6 +7,8 @@
 #endif
 #define FRESH_EPOCH 4  // above all that an execution uses
 #define MAJORITY (VOTERS / 2 + 1)
+// An in-sync set needs only a voter of each majority.
+#define NEEDED(k) ((k == ROSTER_P || k == ROSTER_W) -> (VOTERS + 1) / 2 : MAJORITY)
 
 #define P 0
 #define A 1
@@ -190,6 +192,8 @@ active [2] proctype proposers() {
 
 #if VOTERS == 3
 #define COUNT(has, k) (has(0, k) + has(1, k) + has(2, k))
+#elif VOTERS == 4
+#define COUNT(has, k) (has(0, k) + has(1, k) + has(2, k) + has(3, k))
 #else
 #define COUNT(has, k) (has(0, k) + has(1, k) + has(2, k) + has(3, k) + has(4, k))
 #endif
@@ -198,7 +202,7 @@ active [2] proctype proposers() {
 #define REFUSED(v, k) (voter[v].refused && !AGREED(v, k))
 // Any holder of a claim may count it, also after its source has given it up.
 #define IS_COUNTED(k) (IS_UNDECIDED(k) || (Claim(k) && HAS(begun, k) && !HAS(won, k)))
-#define MAY_WIN(k) (IS_COUNTED(k) && COUNT(AGREED, k) >= MAJORITY && !(Epoch(k) && owner[k] == P && IS_MOVING) && \
+#define MAY_WIN(k) (IS_COUNTED(k) && COUNT(AGREED, k) >= NEEDED(k) && !(Epoch(k) && owner[k] == P && IS_MOVING) && \
   !(Reelection(k) && IS_MOVING && 2 * COUNT(AGREED_WITHOUT_CLAIM, k) < VOTERS))
 
 inline win(k) {
@@ -262,8 +266,10 @@ active [PROPOSALS] proctype rounds() {
   VOTER_STEPS(0)
   VOTER_STEPS(1)
   VOTER_STEPS(2)
-#if VOTERS == 5
+#if VOTERS >= 4
   VOTER_STEPS(3)
+#endif
+#if VOTERS == 5
   VOTER_STEPS(4)
 #endif
   od

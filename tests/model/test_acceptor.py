@@ -15,7 +15,7 @@ ALL_PAIRS = (PROPOSALS, 2)
 TRIPLES = [(["VOTE_A", other, "ROSTER_W"], 3) for other in ("REELECTION", "EPOCH", "VOTE_B")]
 LARGER = [(["VOTE_A", "REELECTION", "CLAIM"], 3), (["VOTE_A", "REELECTION", "EPOCH", "ROSTER_P"], 4),
           (["VOTE_A", "VOTE_B", "EPOCH", "ROSTER_W"], 4)]
-SCENARIOS = {3: [ALL_PAIRS, *TRIPLES, *LARGER], 5: [ALL_PAIRS, *TRIPLES]}
+SCENARIOS = {3: [ALL_PAIRS, *TRIPLES, *LARGER], 4: [ALL_PAIRS, *TRIPLES], 5: [ALL_PAIRS, *TRIPLES]}
 
 
 def rows_of_model():

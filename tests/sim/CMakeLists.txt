@@ -8,10 +8,10 @@ foreach(library guccho_base guccho_slots guccho_timelines guccho_bus guccho_clus
 endforeach()
 
 guccho_library(guccho_sim
-  SOURCES check_data.cc check_electorate.cc check_slots.cc check_votes.cc checker.cc clients.cc convergence.cc cost.cc dataset.cc
-          copies.cc disasters.cc liveness.cc
+  SOURCES aof_model.cc default_faults.cc check_data.cc check_electorate.cc check_pauses.cc check_slots.cc check_votes.cc checker.cc clients.cc
+          convergence.cc cost.cc dataset.cc copies.cc disasters.cc liveness.cc
           gate_model.cc loss.cc member_faults.cc move_faults.cc mover.cc moves.cc nemesis.cc network.cc options.cc plots.cc
-          cell_mover.cc core.cc core_process.cc simulation.cc
+          cell_mover.cc core.cc core_process.cc default_plots.cc redis_node.cc simulation.cc
           process.cc replication_model.cc routers.cc scenario.cc shape.cc trace.cc transport.cc world.cc
           keyed/data_copy.cc keyed/data_files.cc keyed/identities.cc keyed/key_mover.cc keyed/keyed_cluster.cc keyed/keyed_node.cc
           keyed/orderly_stop.cc keyed/replica_link.cc keyed/reply_gate.cc
@@ -58,6 +58,7 @@ if(NOT GUCCHO_SIM_ONLY)
     guccho_seeds(sim_500 sim 101 500 REACH only-sends,votes-remembered COMMAND sim)  # the quick tier has the first 100
     guccho_seeds(sim_moves sim 1 1000 REACH epoch-granted,claim-refused COMMAND sim --moves)
     guccho_seeds(sim_acknowledge sim 1 1000 REACH roster-blocked COMMAND sim --acknowledge)
+    guccho_seeds(sim_defaults sim 1 700 COMMAND sim --defaults)
     guccho_seeds(sim_liveness sim 1 1000 REACH reelected,split-vote COMMAND sim --liveness)
     guccho_seeds(sim_copies sim 1 280 REACH files-outdated COMMAND sim --copies)
     guccho_seeds(sim_identities sim 1 150 REACH duplicate COMMAND sim --identities)
@@ -71,7 +72,8 @@ if(NOT GUCCHO_SIM_ONLY)
     guccho_run(sim_plots sim COMMAND sim --plots --seeds 1..99 --jobs 2
                --reach candidate-gives-way,reelected-beside-move,stalls-relieved)
     guccho_run(sim_member_plots sim COMMAND sim --acknowledge --plots --seeds 1..20 --jobs 2)
-    # The simulator finds the losses of the switch that clusters with older members still use.
+    guccho_run(sim_default_plots sim COMMAND sim --defaults --plots --seeds 1..120 --jobs 2)
+    # The simulator finds the losses of the switch that clusters with members of other servers use.
     guccho_run(sim_old_switch sim COMMAND sim --moves --old-switch --seeds 1..200 --jobs 2 --expect move_keeps_acknowledged)
     guccho_run(sim_replay sim COMMAND sim --seeds 1..20 --replay --jobs 2)
     guccho_run(sim_commits sim COMMAND commit_sim --seeds 1..1000)

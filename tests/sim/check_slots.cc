@@ -37,6 +37,13 @@ void Checker::note_claim(int node, const bus::UpdateBody& told) {
   if (told.config_epoch.value > claim.epoch) claim = {.epoch = told.config_epoch.value, .slots = told.slots};
 }
 
+void Checker::note_offer(const bus::Claim& claim) {
+  SlotSet& slots = offers_[{claim.to, claim.epoch.value}];
+  for (const auto* ranges : {&claim.kept, &claim.moved}) {
+    for (const SlotRange& range : *ranges) slots.insert(range);
+  }
+}
+
 bool Checker::gave_up(int node, const cluster::NodeView& owner, Slot slot) const {
   // Its last claim may be older than the epoch in the view, which it may have told as a replica.
   for (auto epoch = std::reverse_iterator(claims_.upper_bound(owner.config_epoch.value)); epoch != claims_.rend(); ++epoch) {
@@ -45,6 +52,9 @@ bool Checker::gave_up(int node, const cluster::NodeView& owner, Slot slot) const
     if (!claim->second.contains(slot)) return true;
     break;
   }
+  // The voters may have given it this epoch for a move, of which it has not heard yet.
+  const auto offer = offers_.find({owner.id, owner.config_epoch.value});
+  if (offer != offers_.end() && !offer->second.contains(slot)) return true;
   // Others may know of a claim before its owner does.
   const Books& b = books_[static_cast<size_t>(node)];
   const auto it = b.claims_heard.find(index(owner.id));

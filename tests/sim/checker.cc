@@ -25,6 +25,7 @@ void Checker::on_start(int node) {
   Books& b = books(node);
   b.just_started = true;
   b.takeover_allowed = false;
+  b.pause = {};
   b.reports.clear();
   b.told_failed.clear();
 }
@@ -41,6 +42,7 @@ void Checker::on_receive(int node, const bus::Message& message) {
   }
   const bus::Header& h = message.header;
   note_claim(node, {.config_epoch = h.config_epoch, .node = h.primary.value_or(h.sender), .slots = h.slots});
+  if ((h.message_flags & bus::kMessagePaused) != 0) note_pause_told(node, h);
   const auto* ping = std::get_if<bus::PingBody>(&message.body);
   if (ping == nullptr || sender < 0) return;
   Claim& claim = books(node).claims_heard[sender];
@@ -64,10 +66,16 @@ void Checker::on_send(int node, int to, const bus::Message& message) {
       break;
     case bus::MessageType::kFailoverAuthRequest:
       b.epoch_asked = std::max(b.epoch_asked, h.current_epoch.value);
+      if ((h.message_flags & bus::kMessageForceAck) != 0) check_pause_of_candidate(node);
+      break;
+    case bus::MessageType::kManualFailoverStart:
+      note_pause_request(node, to, h);
       break;
     case bus::MessageType::kClaim:
       if (const auto& body = std::get<bus::ClaimBody>(message.body); body.step == bus::ClaimBody::Step::kReelected) {
         check_vote(node, to, {.current_epoch = CurrentEpoch(body.claim.epoch.value)});
+      } else if (body.step == bus::ClaimBody::Step::kAsk) {
+        note_offer(body.claim);
       }
       break;
     case bus::MessageType::kFail: {
@@ -96,6 +104,7 @@ void Checker::on_view(int node, const cluster::View* old, const cluster::View& v
   }
   b.epoch_seen = view.current_epoch.value;
   if (old == nullptr) return;
+  if (old->self().primary_id != view.self().primary_id) b.pause = {};
   check_failed_flags(node, old, view);
   const ConfigEpoch epoch = view.self().config_epoch;
   const bool reelected = old->self().config_epoch < epoch && epoch.value == world_.process(node).stood_in().value;

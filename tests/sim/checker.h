@@ -16,6 +16,7 @@
 //   copy_set_aside               a full sync sets each write aside that the primary lacks
 //   stale_replica_not_promoted   who becomes a primary holds what the whole shard held
 //   no_copy_no_promotion         a replica that has not finished a sync is promoted by an order only
+//   pause_outlasts_candidate     a primary does not resume its writes while a replica may still win by that pause
 // Checked elsewhere: one_reply, state_readable, does_not_spin (core_process.cc), codec_round_trip (transport.cc),
 // gossip_discovers, cluster_forms, failover_happens, converges, replicated_data_kept (scenario.cc), and those of
 // moves (clients.h, moves.h) and of copies (copies.h).
@@ -49,6 +50,7 @@ class Checker {
   void on_send(int node, int to, const bus::Message& message);
   void on_view(int node, const cluster::View* old, const cluster::View& view);
   void on_promoted(int node);
+  void on_writes_resumed(int node);
   // From now on slots pass by elections only; until then administrators assign them, and may do so twice.
   void cluster_formed();
 
@@ -74,6 +76,14 @@ class Checker {
     uint64_t epoch = 0;
     std::shared_ptr<const SlotSet> slots;  // null: none
   };
+  // A replica's last request for a pause, until the replica restarts or follows another primary.
+  struct PauseRequest {
+    int primary = -1;
+    Instant sent_at{};
+    Instant until{};       // by the replica's clock
+    bool is_told = false;  // the primary has told of a pause since
+    bool stands = false;   // the replica has then asked for votes
+  };
   // What one node said, saw and was told. Survives restarts except where noted.
   struct Books {
     std::map<uint64_t, int> votes;  // epoch -> candidate
@@ -83,6 +93,7 @@ class Checker {
     uint64_t epoch_seen = 0;        // greatest current epoch of its views
     bool just_started = false;      // no view published since the start
     bool takeover_allowed = false;
+    PauseRequest pause;
     std::set<int> told_failed;                       // FAIL messages received, since the node was last seen healthy
     std::map<std::pair<int, int>, Instant> reports;  // (reporter, suspect) -> when its last report arrived
     std::map<uint64_t, std::set<int>> acks_got;      // epoch -> voters whose acknowledgement was sent to this node
@@ -95,6 +106,10 @@ class Checker {
   std::string name(int node) const { return "n" + std::to_string(node); }
 
   void check_vote(int node, int to, const bus::Header& header);
+  void note_pause_request(int node, int primary, const bus::Header& header);
+  void note_pause_told(int node, const bus::Header& header);
+  bool may_win_by_pause(int node);
+  void check_pause_of_candidate(int node);
   void check_restart(int node, const cluster::View& view);
   void check_votes_got(int node, const cluster::View& old, const cluster::View& view);
   void check_failed_flags(int node, const cluster::View* old, const cluster::View& view);
@@ -105,6 +120,7 @@ class Checker {
   std::vector<int> judges_of(const cluster::View& view) const;
   void check_claims(int node, const cluster::View& view);
   void note_claim(int node, const bus::UpdateBody& told);
+  void note_offer(const bus::Claim& claim);
   bool gave_up(int node, const cluster::NodeView& owner, Slot slot) const;
   void check_rebinds(int node, const cluster::View& old, const cluster::View& view);
   void check_electorate(int node, const cluster::View& view);
@@ -117,6 +133,7 @@ class Checker {
   std::vector<Books> books_;
   std::map<uint64_t, std::map<int, SlotSet>> claims_;            // config epoch -> claimant -> what it claimed in it
   std::map<std::pair<NodeId, uint64_t>, bus::VoterList> lists_;  // (founder, version)
+  std::map<std::pair<NodeId, uint64_t>, SlotSet> offers_;        // (target, epoch) of a move -> its slots afterwards
   std::vector<Position> set_aside_;
   std::map<int, int> winners_;  // by shard: the node that was promoted last
   std::vector<Position> safe_;                                   // by shard: what all its members held at one time

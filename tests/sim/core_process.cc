@@ -59,6 +59,7 @@ void CoreProcess::stop(bool host_silent) {
   host_silent_ = host_silent;
   frozen_ = writing_ = handling_ = tick_missed_ = false;
   absence_ = 0;
+  lease_ = Instant::max();
   ++incarnation_;
   pending_ = {};
   inbox_.clear();
@@ -256,6 +257,7 @@ void CoreProcess::apply_one(const cluster::Effect& effect) {
                  [&](const PresenceConfirmed& e) {
                    if (e.number == absence_) absence_ = 0;
                  },
+                 [&](const ServeUntil& e) { lease_ = e.until; },
                  [&](const LogLine& e) {
                    if (e.level >= LogLevel::kNotice) world_.trace_event("log", index_, -1, 0, 0, e.text);
                  },

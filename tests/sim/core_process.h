@@ -43,8 +43,8 @@ class CoreProcess {
   const std::optional<Instant>& last_thaw() const { return last_thaw_; }
   // The effects of a step may come much later: they wait for the disk, and for a thaw.
   Instant last_step() const { return last_step_; }
-  // Stopped for so long that it may have been replaced, and not told yet that it was not: clients get no answer.
-  bool fenced() const { return absence_ != 0; }
+  // Clients get no answer. It was stopped for so long that it may have been replaced, or its lease has ended.
+  bool fenced() const { return absence_ != 0 || (lease_ != Instant::max() && local_now() >= lease_); }
   // The view in force; null while the process is down or before its first view.
   const cluster::View* view() const { return view_.get(); }
   // Its own clock's reading of this moment.
@@ -64,6 +64,9 @@ class CoreProcess {
   void break_disk(bool broken) { disk_.broken = broken; }
   // While it is down: our own file beside nodes.conf is removed.
   void lose_own_file() { disk_.own.clear(); }
+  const Disk& disk() const { return disk_; }
+  // While it is down: its state files return from a snapshot.
+  void restore_disk(const Disk& snapshot) { disk_ = snapshot; }
   // Switches cluster-voters between auto and classic.
   void switch_voters() {
     config_.classic_voters = !config_.classic_voters;
@@ -125,6 +128,7 @@ class CoreProcess {
   Instant frozen_since_{};
   uint64_t absence_ = 0;   // number of the one that waits for its confirmation; 0: none
   uint64_t absences_ = 0;  // so far
+  Instant lease_ = Instant::max();
   Instant running_since_{};
   Instant last_step_{};
   std::optional<Instant> last_thaw_;

@@ -8,12 +8,13 @@ namespace guccho::sim {
 // The other scenarios draw no random number here, so that their seeds keep their executions.
 void GateModel::start(bool has_whole_files) {
   wait_ = {};
+  falls_back_ = false;
   feeds_.clear();
   ++losses_;
   outcomes_.emplace(world_.acknowledges() ? world_.rng.next() >> 1 : 0);
   // Little room, so that outcomes are forgotten too.
   outcomes_->set_capacity(2 * outcomes::Outcomes::kChunkBytes);
-  const uint64_t kept = has_whole_files ? kept_boot_ : 0;
+  const uint64_t kept = has_whole_files && !world_.has_defaults() ? kept_boot_ : 0;
   drop_data();
   if (kept != 0) boot_ = kept_boot_ = kept;
 }
@@ -26,6 +27,7 @@ void GateModel::drop_data() {
 
 void GateModel::take_view(const cluster::View& view) {
   if (!world_.acknowledges()) return;
+  falls_back_ = view.self().is_primary() && !view.acknowledge_fallback.empty();
   if (view.member_rule.losses != wait_.rule().losses && view.self().is_primary()) outcomes_->drop_replies();
   if (!wait_.set(view.member_rule, self_.data.position().offset)) ++losses_;
   if (!view.self().is_primary()) {

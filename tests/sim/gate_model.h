@@ -28,7 +28,7 @@ class GateModel {
   void report(cluster::ReplicationStatus& status);
 
   // ---- as a primary ----
-  bool releases(int64_t position) const { return wait_.rule().active && position <= wait_.released(); }
+  bool releases(int64_t position) const { return (wait_.rule().active || falls_back_) && position <= wait_.released(); }
   // Grows when the replies that wait must never leave.
   uint64_t losses() const { return losses_; }
   outcomes::Outcomes& outcomes() { return *outcomes_; }
@@ -53,6 +53,7 @@ class GateModel {
   uint64_t kept_boot_ = 0;
   cluster::MemberWait wait_;
   uint64_t losses_ = 0;
+  bool falls_back_ = false;    // this is a primary, and `acknowledge auto` means `primary`
   std::map<int, Feed> feeds_;  // by node
   std::optional<outcomes::Outcomes> outcomes_;
 };

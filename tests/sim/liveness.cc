@@ -29,6 +29,12 @@ bool Liveness::play() {
   false_failures_ = 0;
   disasters.happen();
   faults_->calm_down();
+  // A primary drops a silent replica only after that has missed a write. The random writes may leave a shard out for
+  // longer than the bound.
+  for (int node = 0; node < world_.size() && world_.acknowledges(); ++node) {
+    ReplicationModel& data = world_.process(node).data;
+    if (data.serves() && data.may_append()) data.write(1);
+  }
   const Instant calm = world_.now();
   // Restarted nodes must have loaded their data and heard each other, before their state can exempt a shard.
   const auto trouble = [&] {

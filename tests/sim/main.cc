@@ -36,6 +36,7 @@ struct Totals {
 const char* scenario_flag(const Options& options) {
   if (options.copies) return " --copies";
   if (options.identities) return " --identities";
+  if (options.defaults) return options.plots ? " --defaults --plots" : " --defaults";
   if (options.liveness) return options.acknowledge ? " --liveness --acknowledge" : " --liveness";
   if (options.acknowledge) return options.plots ? " --acknowledge --plots" : " --acknowledge";
   return options.plots ? " --plots" : options.moves ? " --moves" : "";

@@ -119,10 +119,7 @@ void MoveFaults::stall(int node) {
 void MoveFaults::force_failover(int replica) {
   Process& p = world_.process(replica);
   if (!p.running() || !p.data.in_sync()) return;
-  // A member accepts no loss by this. It only stands while its primary lives.
-  if (world_.acknowledges() && (p.view() == nullptr || !p.view()->members || p.view()->is_non_member() || !p.is_idle()))
-    return;
-  p.request(cluster::request::Failover{cluster::request::Failover::Mode::kForce, world_.acknowledges()}, nullptr);
+  p.request(cluster::request::Failover{cluster::request::Failover::Mode::kForce}, nullptr);
 }
 
 void MoveFaults::cut_off(const std::vector<int>& nodes) {

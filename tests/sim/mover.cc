@@ -237,7 +237,9 @@ void Mover::close_at_target(bool given_up) {
   // The target has ended this import itself, and begun another one.
   const cluster::View* view = target_.view();
   if (view != nullptr && !view->slots->importing.empty() && view->slots->import_of(first_slot_) == nullptr) {
-    return purge(target_);
+    if (target_.is_idle()) return purge(target_);
+    // The view may be about an earlier import, while the request for this one still waits.
+    return world_.after(kMoverLooks, [self = shared_from_this(), given_up] { self->close_at_target(given_up); });
   }
   const auto request = old_switch_ ? cluster::Request(asked::ReceiveSlots{}) : asked::EndArrival{given_up};
   target_.request(request, [self = shared_from_this()](const auto&) { self->purge(self->target_); });

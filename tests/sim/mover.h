@@ -18,7 +18,7 @@ class Mover : public std::enable_shared_from_this<Mover> {
  public:
   enum class State : uint8_t { kRunning, kDone, kFailed };
 
-  // With `old_switch`, the slots change their owner as in release 0.1.0.
+  // With `old_switch`, the slots change their owner without a confirmation by the voters.
   Mover(Simulation& world, CoreProcess& source, CoreProcess& target, const SlotSet& slots, bool old_switch);
   virtual ~Mover() = default;
   Mover(const Mover&) = delete;

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "tests/sim/convergence.h"
+#include "tests/sim/default_plots.h"
 
 namespace guccho::sim {
 namespace {
@@ -20,16 +21,49 @@ bool Moves::play() {
   world_.set_writes(true);
   world_.has_idle_phases = options_.idle_phases;
   if (options_.acknowledge) routers_.emplace(world_, clients_);
+  if (options_.defaults) default_faults_.emplace(world_, nemesis_, clients_);
   operate();
-  if (!(options_.plots ? plots_.play() : rage())) return false;
+  if (!(options_.plots ? play_plot() : meet_redis() && rage())) return false;
   scaling_ = false;
+  if (default_faults_) default_faults_->calm_down();
   faults_.calm_down();
   std::shared_ptr<CellMover> move;
   return demand("moves_settle", [this] { return unsettled(); }) &&
          demand("no_copy_stays", [this] { return leftover(); }) &&
-         demand("move_ends", [&] { return last_move(move); }) &&
+         (world_.shape().primaries == 1 || demand("move_ends", [&] { return last_move(move); })) &&
          demand("moves_settle", [this] { return unsettled(); }) &&
-         demand("replicated_data_kept", [this] { return missing_data(world_); }) && writes_go_on();
+         demand("replicated_data_kept", [this] { return missing_data(world_); }) && writes_go_on() &&
+         writes_outlast_replica();
+}
+
+bool Moves::play_plot() {
+  return options_.defaults ? DefaultPlots(world_).play() : plots_.play();
+}
+
+// A Redis node joins and leaves in a third of the seeds. No primary fails meanwhile, since `acknowledge auto` then
+// promises nothing. But the writes of that time must outlast the faults that follow.
+bool Moves::meet_redis() {
+  if (!default_faults_ || world_.seed() / 35 % 3 != 0) return true;
+  DefaultFaults& faults = *default_faults_;
+  if (!world_.run_for(Millis(world_.rng.below(3000)))) return false;
+  if (!demand("auto_falls_back", [&] { return faults.admit_redis(); })) return false;
+  faults.crash_a_replica();
+  if (!writes_go_on() || !world_.run_for(Millis(world_.rng.below(3000)))) return false;
+  if (world_.rng.below(2) == 0) world_.redis().stop(world_.rng.below(2) == 0);
+  if (!demand("auto_returns", [&] { return faults.forget_redis(); })) return false;
+  if (options_.faults) faults.any();
+  return true;
+}
+
+// The replica never returns. In 1+1 the primary is then only half of the voters.
+bool Moves::writes_outlast_replica() {
+  if (!default_faults_ || world_.shape().replicas == 0) return true;
+  for (int node = 0; node < world_.size(); ++node) {
+    if (world_.process(node).view()->self().is_primary()) continue;
+    world_.process(node).stop(world_.rng.below(2) == 0);
+    break;
+  }
+  return world_.run_for(Millis(500)) && writes_go_on();
 }
 
 bool Moves::writes_go_on() {
@@ -43,7 +77,11 @@ bool Moves::rage() {
   while (world_.now() < end) {
     if (!world_.run_for(Micros(static_cast<int64_t>(500'000 + world_.rng.below(8'000'000))))) return false;
     if (!options_.faults) continue;
-    options_.acknowledge&& world_.rng.below(3) != 0 ? faults_.at_members() : faults_.anywhere();
+    if (default_faults_) {
+      default_faults_->any();
+    } else {
+      options_.acknowledge&& world_.rng.below(3) != 0 ? faults_.at_members() : faults_.anywhere();
+    }
   }
   return true;
 }
@@ -57,7 +95,7 @@ bool Moves::demand(const char* invariant, const std::function<std::string()>& wh
 void Moves::operate() {
   reap();
   attach_strays();
-  if (scaling_) begin_move(options_.faults);
+  if (scaling_) begin_move(options_.faults && !options_.defaults);
   world_.after(kOperatorPeriod, [this] { operate(); });
 }
 

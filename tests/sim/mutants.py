@@ -26,8 +26,8 @@ COPIED = ["cmake", "node/base", "node/slots", "node/timelines", "node/discard", 
 LAST_SEED = 10**9
 CPU_SECONDS = 240  # limit for one mutant's seeds, which a busy machine does not shorten
 
-TOP = """cmake_minimum_required(VERSION 3.25)
-project(guccho_mutants LANGUAGES CXX)
+TOP = """cmake_minimum_required(VERSION 4.4)
+project(guccho_mutants VERSION 1.0.0 LANGUAGES CXX)
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)

@@ -218,6 +218,7 @@ void Nemesis::cut_one_way() {
 void Nemesis::refuse() {
   const int to = any_node();
   world_.trace_event("refuse", to);
+  world_.allow_stale_reads(Millis(4'000));
   for (int from = 0; from < world_.size(); ++from) {
     if (from == to || rng_.below(3) == 0) continue;
     world_.transport.refuse(from, to, true);
@@ -253,8 +254,20 @@ void Nemesis::manual_failover() {
     // FORCE is an administrator's word against all data checks: only where it costs nothing.
     const auto mode = p.data.in_sync() && rng_.below(4) == 0 ? cluster::request::Failover::Mode::kForce
                                                              : cluster::request::Failover::Mode::kDefault;
-    return p.request(cluster::request::Failover{mode}, nullptr);
+    p.request(cluster::request::Failover{mode}, nullptr);
+    if (rng_.below(3) == 0) repeat_failover(p.data.following());
+    return;
   }
+}
+
+// A second order reaches the shard while the first replica catches up or stands.
+void Nemesis::repeat_failover(const NodeId& primary) {
+  world_.after(between(Millis(0), Millis(200)), [this, primary, first = any_node()] {
+    for (int i = 0; i < world_.size(); ++i) {
+      Process& p = world_.process((first + i) % world_.size());
+      if (p.running() && p.data.following() == primary) return p.request(cluster::request::Failover{}, nullptr);
+    }
+  });
 }
 
 // Comes back at another address. One at a time, so that the others can still be found at their old ones.

@@ -46,6 +46,7 @@ class Nemesis {
   void restart_in_full_sync();
   void crash_everybody();
   void crash_in_write();
+  void repeat_failover(const NodeId& primary);
   void jump_clock();
   void move();
 

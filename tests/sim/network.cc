@@ -12,8 +12,8 @@ Network::Network(int nodes, uint64_t seed)
       last_(static_cast<size_t>(nodes) * static_cast<size_t>(nodes)) {}
 
 void Network::partition(const std::vector<int>& side) {
-  for (int a = 0; a < nodes_; ++a) {
-    for (int b = 0; b < nodes_; ++b) {
+  for (int a = 0; a < std::ssize(side); ++a) {
+    for (int b = 0; b < std::ssize(side); ++b) {
       cut(a, b, side[static_cast<size_t>(a)] != side[static_cast<size_t>(b)]);
     }
   }

@@ -22,8 +22,9 @@ const char* const kUsage =
   --minutes M         simulated minutes with faults (default 1.5); the cluster must converge afterwards
   --jobs J            threads that share the seeds (default 1)
   --moves             clients write while slots move, and faults aim at the moves
-  --plots             moves in written executions, one for each rule that chance hardly reaches
+  --plots             written executions, one for each rule of the moves or the defaults that chance hardly reaches
   --acknowledge       as --moves with acknowledge replica; routers send writes again, and faults aim at the members
+  --defaults          as --acknowledge with the default settings, in small clusters whose machines lose their power
   --liveness          nodes die for good, and each shard that may serve must come back; both modes of acknowledge
   --copies            older and foreign copies meet the good one; both modes of acknowledge
   --net-only          with --copies: a worse copy may win if the better one is set aside
@@ -32,7 +33,7 @@ const char* const kUsage =
   --flat              small clusters use the flat bus too, as those of more than 16 nodes always do
   --cost              holds the traffic of an idle cluster over three zones to a budget, and times the loss of a zone
   --idle-phases       with --acknowledge: each node gets no requests for seconds, so it can be replaced without noticing
-  --old-switch        with --moves: the unconfirmed switch of clusters with older members, which loses writes
+  --old-switch        with --moves: the unconfirmed switch of clusters with other servers, which loses writes
   --no-faults         a quiet world
   --no-codec          hand messages over without encoding them
   --trace             print every event
@@ -102,6 +103,7 @@ bool set_flag(std::string_view name, Options& o) {
   if (name == "--moves") return o.moves = true;
   if (name == "--plots") return o.moves = o.plots = true;
   if (name == "--acknowledge") return o.moves = o.acknowledge = true;
+  if (name == "--defaults") return o.moves = o.acknowledge = o.defaults = true;
   if (name == "--liveness") return o.moves = o.liveness = true;
   if (name == "--copies") return o.copies = true;
   if (name == "--identities") return o.identities = true;

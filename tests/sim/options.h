@@ -32,8 +32,9 @@ struct Options {
   bool flat = false;        // small clusters use the flat bus too
   bool cost = false;        // the scenario of cost.h
   bool acknowledge = false;
+  bool defaults = false;  // the faults of default_faults.h
   bool idle_phases = false;
-  bool old_switch = false;  // its slots change their owner as in release 0.1.0
+  bool old_switch = false;  // its slots change their owner without a confirmation by the voters
   bool faults = true;
   bool codec = true;                  // messages pass through the bus codec's encoder and decoder
   bool trace = false;                 // print every event

@@ -51,7 +51,10 @@ void Process::on_effect(const cluster::Effect& effect) {
                  [&](const FlushData&) { data.drop("flush"); },
                  [&](const DropKeysInSlots& e) { data.drop_slots(e.slots); },
                  [&](const PauseWrites& e) { data.pause(e.until); },
-                 [&](const ResumeWrites&) { data.resume(); },
+                 [&](const ResumeWrites&) {
+                   world_.checker.on_writes_resumed(index());
+                   data.resume();
+                 },
                  [](const auto&) {},
              },
              effect);
@@ -72,6 +75,7 @@ void Process::on_view(const cluster::View* old) {
 
 void Process::note_candidacy(const bus::Message& sent) {
   if (sent.header.type == bus::MessageType::kFailoverAuthRequest) stood_in_ = sent.header.current_epoch;
+  if ((sent.header.message_flags & bus::kMessageForceAck) != 0) world_.allow_stale_reads(Millis(1'000));
   const auto* body = std::get_if<bus::ClaimBody>(&sent.body);
   if (body != nullptr && body->step == bus::ClaimBody::Step::kAskReelection) {
     stood_in_ = CurrentEpoch(body->claim.epoch.value);

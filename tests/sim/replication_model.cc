@@ -30,7 +30,7 @@ void ReplicationModel::load(Loaded outcome) {
     has_copy_ &= outcome == Loaded::kComplete && world_.acknowledges();  // of a shard without keys
   } else if (outcome_ == Loaded::kPartial) {
     const auto most_lost = static_cast<uint64_t>(world_.files_lose_tails ? position_.offset / 2 : 0);
-    position_.offset -= static_cast<int64_t>(world_.rng.below(most_lost + 1));
+    position_.offset = aof.kept().value_or(position_.offset - static_cast<int64_t>(world_.rng.below(most_lost + 1)));
     // What is written from here on is another history than the one that was cut off.
     position_ = world_.histories.fork(position_);
   }
@@ -43,6 +43,7 @@ void ReplicationModel::load(Loaded outcome) {
     }
     timelines_.branch(new_name(), ReplOffset(position_.offset));
   }
+  aof.start();
   if (!before.empty()) world_.checker.on_data_lost_by_fault(self_.index());
 }
 
@@ -91,6 +92,7 @@ void ReplicationModel::lose_for_good() {
 
 void ReplicationModel::take_view(const cluster::View& view) {
   gate.take_view(view);
+  aof.take_view(view);
   if (!view.self().is_primary() || !view.cluster_ok || view.self().slot_count == 0) return;
   timelines::EpochRecord{view.self().config_epoch, view.root}.apply_to(timelines_);
 }
@@ -171,6 +173,7 @@ void ReplicationModel::tick() {
   // A crash can come between the write that makes it a primary and the effect: the disk then says what it is.
   if (!following_.is_null() && self_.view()->self().is_primary()) promote();
   if (paused_until_ && self_.local_now() >= *paused_until_) paused_until_.reset();
+  aof.tick();
   if (in_sync() || serves()) current_at_ = world_.now();
   if (following_.is_null()) {
     gate.append_summary();
@@ -347,6 +350,7 @@ void ReplicationModel::report() {
 void ReplicationModel::replace(const Position& with, const char* why) {
   const Position before = position_;
   position_ = with;
+  aof.sync();
   world_.checker.on_data_replaced(self_.index(), before, why);
   if (before.empty() != position_.empty()) self_.post(status());
 }

@@ -8,6 +8,7 @@
 
 #include "node/cluster/events.h"
 #include "node/cluster/view.h"
+#include "tests/sim/aof_model.h"
 #include "tests/sim/dataset.h"
 #include "tests/sim/gate_model.h"
 
@@ -26,9 +27,10 @@ class ReplicationModel {
     cluster::TimelineHistory timelines;
   };
 
-  ReplicationModel(World& world, Process& self) : gate(world, self), world_(world), self_(self) {}
+  ReplicationModel(World& world, Process& self) : gate(world, self), aof(world, self), world_(world), self_(self) {}
 
   GateModel gate;
+  AofModel aof;  // only with the default settings
 
   // What the node holds; of a process that is down, what its disk holds.
   const Position& position() const { return position_; }

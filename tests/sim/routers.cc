@@ -45,7 +45,8 @@ void Routers::use(int node) {
   });
   const size_t cell = world_.rng.below(kCells);
   if (world_.rng.below(3) == 0 && clients_.serves(node, cell)) {
-    links_[node].replies.push_back({{.cell = cell}, p.data.cells()[cell], p.data.position().offset});
+    const Version least = world_.now() > world_.stale_reads_until ? seen_[cell] : 0;
+    links_[node].replies.push_back({{.cell = cell}, p.data.cells()[cell], p.data.position().offset, least});
   } else if (clients_.takes_write(node, cell)) {
     send(node, {.id = ++last_write_, .cell = cell});
   }
@@ -84,8 +85,24 @@ void Routers::pass_replies(int node) {
     counts_.acknowledged += reply.write.id != 0 ? 1 : 0;
     written_[reply.write.cell] |= reply.write.id != 0;
     see(reply.write.cell, reply.version);
+    if (reply.write.id != 0) check_predecessors(node);
+    if (!clients_.includes(reply.version, reply.least)) {
+      world_.broken("read_is_fresh", fmt::format("n{} shows cell {} at {}, after a reply has shown {}", node,
+                                                 reply.write.cell, reply.version, reply.least));
+    }
     return true;
   });
+}
+
+// A replaced primary that has taken a write shows no old value, since its replies wait. An idle one would.
+void Routers::check_predecessors(int node) {
+  if (world_.now() <= world_.stale_reads_until || clients_.leader_of(clients_.shard_of(node)) != node) return;
+  for (int other = 0; other < world_.size(); ++other) {
+    const Process& p = world_.process(other);
+    if (other == node || clients_.shard_of(other) != clients_.shard_of(node)) continue;
+    if (p.data.serves() && !p.view()->member_rule.closed)
+      world_.broken("lease_ends_first", fmt::format("n{} serves, and n{} has acknowledged a write", other, node));
+  }
 }
 
 void Routers::break_link(int node) {

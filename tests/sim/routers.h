@@ -2,6 +2,8 @@
 // clients.h they believe any primary, also a replaced one:
 //
 //   acknowledged_kept   of two replies about a cell, one shows all writes of the other; and so does the cell in the end
+//   read_is_fresh       a read shows each write that a reply had shown before it, as far as leases promise that
+//   lease_ends_first    a replaced primary has stopped serving when its successor acknowledges a write, likewise
 //   write_done_once     no cell has a write twice
 //   writes_go_on        in calm weather each cell takes a write
 #pragma once
@@ -37,6 +39,7 @@ class Routers {
     Write write;
     Version version = 0;
     int64_t position = 0;
+    Version least = 0;  // that a read must show
   };
   struct Link {
     uint64_t losses = 0;  // of its node's gate
@@ -67,6 +70,7 @@ class Routers {
   bool pursue(Inquiry& inquiry);
   void conclude(const Inquiry& inquiry);
   void see(size_t cell, Version version);
+  void check_predecessors(int node);
 
   World& world_;
   Clients& clients_;

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "tests/sim/default_plots.h"
+
 namespace guccho::sim {
 namespace {
 
@@ -51,6 +53,12 @@ Shape shape_for_liveness(const Options& o, uint64_t seed) {
 
 Shape choose_shape(const Options& o, uint64_t seed) {
   if (o.copies) return {3 + static_cast<int>(seed / 28 % 2), 1 + static_cast<int>(seed / 14 % 2)};
+  if (o.defaults && o.plots) return DefaultPlots::shape_of(seed);
+  if (o.defaults) {
+    constexpr Shape kShapes[] = {{1, 0}, {1, 1}, {1, 2}, {2, 0}, {2, 1}, {3, 0}, {3, 1}};
+    const Shape shape = kShapes[seed % std::size(kShapes)];
+    return {o.primaries.value_or(shape.primaries), o.replicas.value_or(shape.replicas)};
+  }
   if (o.liveness) return shape_for_liveness(o, seed);
   if (o.moves) return shape_for_moves(o, seed);
   // 61 is coprime to 100: any hundred seeds in a row hold the whole mixture, spread evenly.

@@ -39,6 +39,8 @@ class Simulation {
   Simulation& operator=(const Simulation&) = delete;
 
   virtual CoreProcess& process(int node) = 0;
+  // The process at one end of a bus link, which may run another server.
+  virtual CoreProcess& link_end(int node) { return process(node); }
   virtual Millis node_timeout() const = 0;
 
   Instant now() const { return queue_.now(); }

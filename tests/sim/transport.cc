@@ -54,20 +54,20 @@ void Transport::resolve_connect(ConnectionId id, int to) {
   Connection& c = it->second;
   const int from = c.node[0];
   const bool silent = to < 0 || from == to || world_.network.is_cut(from, to) || world_.network.is_cut(to, from) ||
-                      world_.process(to).host_silent();
+                      world_.link_end(to).host_silent();
   if (silent) {
     world_.after(world_.node_timeout(), [this, id] { connect_failed(id, false); });
     return;
   }
   const size_t pair = static_cast<size_t>(from) * links_.size() + static_cast<size_t>(to);
-  if (!world_.process(to).alive() || refuse_[pair]) return connect_failed(id, true);
+  if (!world_.link_end(to).alive() || refuse_[pair]) return connect_failed(id, true);
   // A stopped process's kernel accepts for it; it finds the link when it runs again.
   c.established = true;
   c.up[1] = true;
   c.link[1] = LinkId(LinkId::kInbound | id);
   links_[static_cast<size_t>(to)][c.link[1].value] = id;
-  world_.process(to).post(cluster::LinkAccepted{c.link[1], world_.process(from).ip()});
-  world_.process(from).post(cluster::LinkEstablished{c.link[0]});
+  world_.link_end(to).post(cluster::LinkAccepted{c.link[1], world_.link_end(from).ip()});
+  world_.link_end(from).post(cluster::LinkEstablished{c.link[0]});
 }
 
 void Transport::connect_failed(ConnectionId id, bool refused) {
@@ -76,7 +76,7 @@ void Transport::connect_failed(ConnectionId id, bool refused) {
   const int from = it->second.node[0];
   const LinkId link = it->second.link[0];
   drop_end(id, 0);
-  world_.process(from).post(cluster::LinkFailed{link, refused});
+  world_.link_end(from).post(cluster::LinkFailed{link, refused});
 }
 
 void Transport::drop_end(ConnectionId id, int side) {
@@ -111,7 +111,7 @@ void Transport::send(int from, LinkId link, const std::shared_ptr<const bus::Mes
     return;
   }
   if (!c->up[other]) {
-    if (!world_.process(to).host_silent()) {
+    if (!world_.link_end(to).host_silent()) {
       world_.after(world_.network.round_trip(), [this, id, side] { tell_lost(id, side); });
     }
     return;
@@ -128,8 +128,8 @@ void Transport::deliver(ConnectionId id, int side, const std::shared_ptr<const b
   const Connection& c = it->second;
   const int from = c.node[1 - side];
   const int to = c.node[side];
-  world_.process(to).post(
-      cluster::MessageReceived{c.link[side], message, world_.process(from).ip(), world_.process(to).ip()});
+  world_.link_end(to).post(
+      cluster::MessageReceived{c.link[side], message, world_.link_end(from).ip(), world_.link_end(to).ip()});
 }
 
 void Transport::tell_lost(ConnectionId id, int side) {
@@ -138,7 +138,7 @@ void Transport::tell_lost(ConnectionId id, int side) {
   const int node = it->second.node[side];
   const LinkId link = it->second.link[side];
   drop_end(id, side);
-  world_.process(node).post(cluster::LinkLost{link, true});
+  world_.link_end(node).post(cluster::LinkLost{link, true});
 }
 
 void Transport::close(int from, LinkId link) {

@@ -33,7 +33,7 @@ bool choose_codec(const Options& options, const Shape& shape, uint64_t seed) {
 
 World::World(const Options& options, uint64_t seed)
     : Simulation({.seed = seed,
-                  .most_nodes = choose_shape(options, seed).nodes(),
+                  .most_nodes = choose_shape(options, seed).nodes() + (options.defaults ? 1 : 0),
                   .uses_codec = choose_codec(options, choose_shape(options, seed), seed),
                   .prints_trace = options.trace}),
       checker(*this, choose_shape(options, seed).nodes(), choose_shape(options, seed).primaries),
@@ -53,7 +53,9 @@ void World::make_processes() {
     cluster::Config config;
     config.node_timeout = node_timeout_;
     config.allow_replica_migration = !options_.moves;  // as under the operator
-    config.acknowledge_replica = options_.acknowledge;
+    if (options_.acknowledge) config.acknowledge = cluster::Acknowledge::kAuto;
+    config.syncs_without_second_machine = options_.defaults;
+    config.kernel = static_cast<uint64_t>(machine_of(i)) + 1;
     config.require_full_coverage = !options_.liveness;  // each shard is judged alone
     if (options_.flat) config.most_meshed_nodes = 0;
     config.announce.tcp_port = 6379;
@@ -66,6 +68,21 @@ void World::make_processes() {
     processes_.back()->change_address(address(i, 0));
     by_id_[processes_.back()->id()] = i;
   }
+}
+
+RedisNode& World::redis() {
+  if (!redis_) {
+    const NodeId id = rng.node_id();
+    redis_ = std::make_unique<RedisNode>(*this, size(), id, NodeClock(rng, 200, Millis(60'000)));
+    redis_->change_address(address(size(), 0));
+  }
+  return *redis_;
+}
+
+// One, two or three machines, or one for each node.
+int World::machine_of(int node) const {
+  const int machines = static_cast<int>(seed_ / 7 % 5) + 1;
+  return machines > 3 ? node : node % machines;
 }
 
 void World::data_tick() {

@@ -2,6 +2,7 @@
 // end.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -16,6 +17,7 @@
 #include "tests/sim/dataset.h"
 #include "tests/sim/options.h"
 #include "tests/sim/process.h"
+#include "tests/sim/redis_node.h"
 #include "tests/sim/shape.h"
 #include "tests/sim/simulation.h"
 
@@ -32,6 +34,9 @@ class World final : public Simulation {
   Process& process(int i) override { return *processes_[static_cast<size_t>(i)]; }
   const Process& process(int i) const { return *processes_[static_cast<size_t>(i)]; }
   Process* process_of(const NodeId& id);
+  // A Redis node, which exists from the first call on. It does not count in size().
+  RedisNode& redis();
+  CoreProcess& link_end(int node) override { return node == size() ? static_cast<CoreProcess&>(redis()) : process(node); }
   Millis node_timeout() const override { return node_timeout_; }
 
   // --- addresses and slots ---
@@ -50,9 +55,11 @@ class World final : public Simulation {
   // --- what the seed chose ---
   int64_t backlog() const { return backlog_; }
   bool has_zones() const { return options_.zones; }
-  // Some starts find files of release 0.3.0, whose histories have no root.
-  bool has_old_files() const { return !options_.copies && seed_ % 8 == 5; }
+  // Some starts find files whose histories have no root, as those of Redis do.
+  bool has_old_files() const { return !options_.copies && !options_.defaults && seed_ % 8 == 5; }
   bool acknowledges() const { return options_.acknowledge; }
+  bool has_defaults() const { return options_.defaults; }
+  int machine_of(int node) const;
   bool writes_on() const { return writes_on_; }
   void set_writes(bool on) { writes_on_ = on; }
 
@@ -60,6 +67,9 @@ class World final : public Simulation {
   Checker checker;
   // Files that may lack the last writes do lack some.
   bool files_lose_tails = true;
+  // No lease covers a forced election, or a port that refuses connections while its process runs.
+  Instant stale_reads_until{};
+  void allow_stale_reads(Micros cause) { stale_reads_until = std::max(stale_reads_until, now() + cause + 3 * Micros(node_timeout_)); }
   bool worse_copy_may_win = false;  // if the better one is set aside
   // With idle phases, each node gets no requests during every other period of four seconds.
   bool has_idle_phases = false;
@@ -76,6 +86,7 @@ class World final : public Simulation {
   int64_t backlog_;
   bool writes_on_ = false;
   std::vector<std::unique_ptr<Process>> processes_;
+  std::unique_ptr<RedisNode> redis_;
   std::unordered_map<NodeId, int> by_id_;
   std::vector<int> address_generation_;
 };

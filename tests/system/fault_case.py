@@ -46,13 +46,13 @@ class FaultCase(unittest.TestCase):
         return self.cluster.up("--node-program", self._node_program)
 
     def is_scaled(self) -> bool:
-        """A replica that has missed the last moves of its shard has no proof, and sets its copy aside.
+        """A replica that has missed the last moves of its shard has no proof, and sets its copy or those slots aside.
 
         The scale-in then waits for a person. The copy is discarded unread, so the checks show that it had no last key.
         """
         blocked = self.cluster.status()["conditions"].get("ScaleInBlocked", {})
         if blocked.get("reason") == "KeysSetAside":
-            for name in re.findall(r"copy-[\w-]+\.rdb", blocked["message"]):
+            for name in re.findall(r"(?:copy|slots)-[\w-]+\.rdb", blocked["message"]):
                 self.journal.note(f"discarding {name}")
                 self.cluster.run("recover", "--discard", name, check=False)  # a node may be down
         return self.cluster.is_settled()

@@ -1,10 +1,10 @@
-"""Faults that `acknowledge replica` promises to survive. Each aims at one shard, and ends before the next begins.
+"""Faults that in-sync replicas promise to survive. Each aims at one shard, and ends before the next begins.
 
 The promise ends when a shard's last member loses its data. So the faults keep to these rules:
 
 - A fault begins only while each shard has two copies.
 - Without files, a primary is killed only while its replica is a member, and well before that replica could be dropped.
-- With `appendfsync always`, the primary's files have each acknowledged write, so any kill is allowed.
+- With the default AOF or `appendfsync always`, the primary's files have each acknowledged write, so any kill is allowed.
 """
 
 import collections

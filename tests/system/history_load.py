@@ -1,7 +1,7 @@
 """Clients of cluster ports and of router ports that write to shared keys, and record each outcome.
 
-Each write returns something of the state that it met, so a lost or repeated write shows in a later reply. Clients read before
-the end only with linearizable-reads, because otherwise a deposed primary may serve old data for a while.
+Each write returns something of the state that it met, so a lost or repeated write shows in a later reply. The test says how many
+clients read before the end.
 """
 
 import collections
@@ -35,7 +35,7 @@ class Client(threading.Thread):
 
     way = ""
 
-    def __init__(self, load: "Load", number: int, seconds: float) -> None:
+    def __init__(self, load: Load, number: int, seconds: float) -> None:
         super().__init__(daemon=True)
         self.counts: collections.Counter[str] = collections.Counter()
         self.failure, self.answered_at = "", 0.0

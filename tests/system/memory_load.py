@@ -41,7 +41,7 @@ class Load:
         self.counts: collections.Counter[str] = collections.Counter()
         self.problems: list[str] = []
 
-    def __enter__(self) -> "Load":
+    def __enter__(self) -> Load:
         self._stopping.clear()
         careful: list[Work] = [self._strings, self._collections, self._huge_string, self._big_values, self._scripts]
         # The node may close these to save memory, and they make no keys.

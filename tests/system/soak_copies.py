@@ -5,7 +5,7 @@ acknowledged write may be missing before that.
 
 No tier runs this file. GUCCHO_SOAK_SECONDS says for how long it runs, and GUCCHO_SOAK_SEED which faults it has:
 
-    GUCCHO_SOAK_SECONDS=3600 /usr/bin/python3 -m unittest system.soak_copies        # in the folder tests
+    GUCCHO_SOAK_SECONDS=3600 python3 -m unittest system.soak_copies        # in the folder tests
 """
 
 import collections

@@ -22,6 +22,9 @@ class Install(unittest.TestCase):
         cls.root.chmod(0o755)
         run("unshare", "--mount", "mmdebstrap", "--quiet", "--variant=apt", "--skip=cleanup/apt/lists",
             "--dpkgopt=force-unsafe-io", platform.freedesktop_os_release()["VERSION_CODENAME"], cls.root)
+        for name in ("c++", "cmake", "python3.14"):  # nothing is built, so these only have to be new enough
+            (tool := cls.root / "usr/bin" / name).write_text("#!/bin/sh\necho 99\n")
+            tool.chmod(0o755)
 
     def shell(self, script):
         return subprocess.run(["unshare", "--pid", "--fork", "--kill-child", f"--root={self.root}",

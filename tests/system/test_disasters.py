@@ -57,13 +57,27 @@ class DisasterCase(Case):
 
 
 class StaleReads(DisasterCase):
-    def test_a_replaced_primary_answers_an_old_value_only_without_the_directive(self):
+    def test_a_replaced_primary_answers_no_old_value(self):
         self.form(repl_ping_replica_period=3600)
         old, key = self.nodes.owner_of(0), self.keys[0]
-        old.call("CONFIG", "SET", "cluster-node-timeout", 60000)  # as if its clock stood still
+        old.call("CONFIG", "SET", "cluster-node-timeout", 60000)  # so only its lease stops it
         old.call("SET", key, 1)
         self.cut_off([old])
         zones.wait_served([server for server in self.shards[0] if server is not old], [key])
+        with old.connect(timeout=2) as client, self.assertRaises(TimeoutError):
+            client.call("GET", key)
+
+    def test_after_a_forced_failover_only_the_directive_prevents_an_old_value(self):
+        self.form(repl_ping_replica_period=3600)
+        old, key = self.nodes.owner_of(0), self.keys[0]
+        for server in self.nodes.servers:
+            server.call("CONFIG", "SET", "cluster-node-timeout", 60000)
+        time.sleep(2)  # The next heartbeats bring the longer lease.
+        old.call("SET", key, 1)
+        self.cut_off([old])
+        replicas = [server for server in self.shards[0] if server is not old]
+        replicas[0].call("CLUSTER", "FAILOVER", "FORCE")
+        zones.wait_served(replicas, [key])
         self.assertEqual(old.call("GET", key), b"1")
         old.call("CONFIG", "SET", "linearizable-reads", "yes")
         with old.connect(timeout=2) as client, self.assertRaises(TimeoutError):

@@ -1,8 +1,11 @@
 """Clients write while nodes fail and the operator changes the cluster. Porcupine must find each history linearizable.
 
 A round plays some faults, scales or rolls the cluster, reads all keys and checks their histories. GUCCHO_HISTORIES_SECONDS says
-for how long rounds begin, and GUCCHO_HISTORIES_SEED chooses the faults. With an even seed the nodes sync each write to an AOF,
-and the faults go further. GUCCHO_HISTORIES_MODE=primary plays the default mode, and only counts the histories with losses.
+for how long rounds begin, and GUCCHO_HISTORIES_SEED chooses the faults. GUCCHO_HISTORIES_MODE chooses the settings:
+
+- auto: the defaults, and some clients read. With an odd seed the nodes pretend to run on separate machines.
+- replica: no files, or with an even seed `appendfsync always`.
+- primary: the same files. The test then only counts the histories with losses.
 """
 
 import collections
@@ -27,19 +30,22 @@ from system.move_load import slot_of
 STARTS_FIRST = True
 SECONDS = length("GUCCHO_HISTORIES_SECONDS", 100, 600)
 SEED = int(os.environ.get("GUCCHO_HISTORIES_SEED", "1"))
-MODE = os.environ.get("GUCCHO_HISTORIES_MODE", "replica")
+MODE = os.environ.get("GUCCHO_HISTORIES_MODE", "auto")
 SIZES = (3, 4)
+READERS = 4
 STRIKES = 3  # in a round, before its change
 
 
 class HistoryCase(FaultCase):
     def prepare_cluster(self, mode: str, with_files: bool) -> None:
         self.assertTrue(CHECKER.exists(), f"{CHECKER} is missing: run ./dev deps checker")
-        self.prepare(SIZES, config={"io-threads": 2, **({"appendfsync": "always"} if with_files else {})},
-                     persistence={"mode": "log" if with_files else "none"},
-                     **({} if mode == "primary" else {"durability": {"acknowledge": mode}}))
-        self.dice, self.rounds, self.with_files = random.Random(SEED), 0, with_files
-        self.faults = Faults(self.cluster.state, self.journal, self.dice, mode == "replica", with_files)
+        if mode == "auto":
+            self.prepare(SIZES, config={"io-threads": 2, **({"assume-separate-machines": "yes"} if SEED % 2 else {})})
+        else:
+            self.prepare(SIZES, config={"io-threads": 2, **({"appendfsync": "always"} if with_files else {})},
+                         persistence={"mode": "log" if with_files else "none"}, durability={"acknowledge": mode})
+        self.dice, self.rounds, self.readers = random.Random(SEED), 0, READERS if mode == "auto" else 0
+        self.faults = Faults(self.cluster.state, self.journal, self.dice, mode != "primary", with_files)
         self.outcomes: collections.Counter[str] = collections.Counter()
         self.verdicts: collections.Counter[str] = collections.Counter()
 
@@ -59,7 +65,7 @@ class HistoryCase(FaultCase):
     def play_round(self, events: Callable[[], None]) -> list[Finding]:
         self.rounds += 1
         self.journal.note(f"round {self.rounds}")
-        self.load = Load(f"{SEED}:{self.rounds}", self.safe_shards()[0].all_nodes)
+        self.load = Load(f"{SEED}:{self.rounds}", self.safe_shards()[0].all_nodes, self.readers)
         with self.load.running():
             events()
             self.recovered_shards()
@@ -77,18 +83,28 @@ class HistoryCase(FaultCase):
 
 
 class Histories(HistoryCase):
-    def test_the_writes_of_each_key_are_linearizable(self) -> None:
-        self.prepare_cluster(MODE, with_files=SEED % 2 == 0)
+    def test_the_history_of_each_key_is_linearizable(self) -> None:
+        self.prepare_cluster(MODE, with_files=MODE == "auto" or SEED % 2 == 0)
         with self.reporting():
             self.start_operator().wait_settled(PATIENCE)
             changes, end = (self.scale, self.roll_out, self.scale), time.monotonic() + SECONDS
             for change in itertools.cycle(changes):
                 findings = self.play_round(lambda: self.strike_and(change))
-                self.expect_none([each for each in findings if MODE == "replica" or each.verdict != "Illegal"])
-                if MODE == "replica":
-                    self.assertEqual(self.cluster.condition("DataLost"), "False")
+                self.expect_none([each for each in findings if MODE != "primary" or each.verdict != "Illegal"])
+                if MODE != "primary":
+                    self.expect_no_reported_loss()
                 if self.rounds >= len(changes) and time.monotonic() > end:
                     break
+
+    def expect_no_reported_loss(self) -> None:
+        """A killed primary may have sent a dropped replica writes that it had neither stored nor acknowledged. If that replica
+        answers only after the restart, the primary cannot tell them from writes that a rolled back volume lacks, and says so."""
+        condition = self.cluster.status()["conditions"]["DataLost"]
+        if condition["status"] != "False":
+            losses = condition["message"].count("Shard ")
+            self.assertEqual(condition["message"].count("serves the data of its files"), losses, condition)
+            late_answers = Path(self.kept, "all.log").read_text().count("DataLost: the files of this primary lacked")
+            self.assertIn(losses, range(1, late_answers + 1), condition)
 
     def strike(self) -> None:
         self.faults.strike(self.dice.choice(self.recovered_shards()))
@@ -123,7 +139,7 @@ class Histories(HistoryCase):
 
 
 class Losses(HistoryCase):
-    def test_the_checker_finds_the_losses_of_the_default_mode(self) -> None:
+    def test_the_checker_finds_the_losses_of_acknowledge_primary(self) -> None:
         self.prepare_cluster("primary", with_files=False)
         with self.reporting():
             self.start_operator().wait_settled(PATIENCE)

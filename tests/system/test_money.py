@@ -2,7 +2,7 @@
 an acknowledged payment happens once, and a refused one never. The same holds for restores to random times of the archive.
 
 GUCCHO_MONEY_SECONDS says for how long rounds begin, and GUCCHO_MONEY_SEED chooses the faults. GUCCHO_MONEY_FAULTS, a regular
-expression, keeps only the faults whose names match.
+expression, keeps only the faults whose names match. With an odd seed the nodes pretend to run on separate machines.
 """
 
 import collections
@@ -20,12 +20,12 @@ from integration.lib import moves, zones
 from integration.lib.archive import Archive, seconds_of, time_text
 from integration.lib.bank import Bank
 from integration.lib.cluster import outrun_backlog
-from integration.lib.files import ALWAYS, finish_jobs
+from integration.lib.files import finish_jobs
 from integration.lib.marks import length
 from integration.lib.members import wait_members
 from integration.lib.resp import ReplyError
 from integration.lib.router import RouterCase, routed_cluster
-from integration.lib.server import kill_at_once
+from integration.lib.server import DEFAULTS, kill_at_once
 from integration.lib.slots import slot_of
 from integration.lib.spans import counter, wait_decided
 from integration.lib.transfer import Program, everything, expect_same, uri
@@ -195,9 +195,10 @@ class Faults:
 class Money(RouterCase, TransferCase):
     def form(self):
         isolate()
-        self.nodes = routed_cluster(SHARDS, 1, acknowledge="replica", cluster_node_timeout=NODE_TIMEOUT * 1000,
+        self.nodes = routed_cluster(SHARDS, 1, kinds=[DEFAULTS] * 2 * SHARDS, cluster_node_timeout=NODE_TIMEOUT * 1000,
                                     router_max_wait=NODE_TIMEOUT * 2000, cluster_allow_replica_migration="no",
-                                    cluster_require_full_coverage="no", shutdown_timeout=3, **ALWAYS)
+                                    cluster_require_full_coverage="no", shutdown_timeout=3,
+                                    assume_separate_machines="yes" if SEED % 2 else "no")
         self._started.append(self.nodes)
         self.addCleanup(self.nodes.remove)
         mark_servers(self.nodes.servers)
@@ -218,7 +219,9 @@ class Money(RouterCase, TransferCase):
             while not ended.wait(dice.uniform(0, 2)):
                 with contextlib.suppress(OSError, EOFError, ReplyError, IndexError):
                     slot = slot_of(dice.choice(self.bank.keys))
-                    if source := self.nodes.owner_of(slot):
+                    source = self.nodes.owner_of(slot)
+                    # Orders that form a ring fail after a minute each, so a longer queue could outlast the test's patience.
+                    if source and sum(each["state"] not in moves.ENDED for each in moves.listed(source)) < 2:
                         targets = [server for server in self.nodes.current_primaries() if server is not source]
                         moves.begin(source, dice.choice(targets), slot, slot)
                         self.events["moves ordered"] += 1

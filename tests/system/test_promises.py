@@ -9,14 +9,14 @@ from integration.lib.archive import Archive
 from integration.lib.cluster import outrun_backlog
 from integration.lib.local import LocalCluster
 from integration.lib.members import wait_members
-from integration.lib.resp import Connection, ReplyError, encode
+from integration.lib.resp import Connection, encode
 from integration.lib.router import key_in
 from integration.lib.server import GUCCHO, Kind
 from integration.lib.transfer import Program, uri
 from integration.lib.wait import hold, until
 from integration.test_copies import cut_off
 from system.promises.ordeal import Ordeal, info_at, is_complete
-from system.promises.table import Allowed
+from system.promises.table import PARTLY_DONE, Allowed
 from system.promises.workload import run_unit
 
 STARTS_FIRST = True
@@ -30,7 +30,7 @@ def hand_over(cluster, replica):
 
 class Failures(Ordeal):
     def test_a_failover(self):
-        cluster, table = self.cluster_with_table(2, 1, acknowledge="replica")
+        cluster, table = self.cluster_with_table(2, 1)
         wait_members(cluster)
         victim = cluster.servers[1]
         with table.running():
@@ -52,15 +52,22 @@ class Failures(Ordeal):
             hand_over(cluster, replica)
         self.expect_kept_by(table, cluster)
 
+    def test_a_replica_that_was_frozen_takes_over(self):
+        cluster, table = self.cluster_with_table(2, 1)
+        replica = cluster.servers[3]
+        with table.running():
+            replica.freeze()
+            until(lambda: any(node.failed() for node in cluster.servers[0].cluster_nodes()), 20, "the replica has failed")
+        table.take_turns()
+        table.verify_at([server.port for server in cluster.living()])
+        replica.thaw()
+        cluster.wait_healthy()
+        hand_over(cluster, replica)
+        self.expect_kept_by(table, cluster)
+
     def test_a_replica_of_the_last_release(self):
         released = Kind("guccho", last_release.program("guccho-node"), {})
-        cluster = self.routed(2, 1, io_threads=2, kinds=[GUCCHO, GUCCHO, released, released])
-        table = self.table_at(lambda: cluster.servers[0].router_port, only_released=True)
-        for workload in table.unreleased:
-            with self.subTest(workload.name), Connection(cluster.servers[0].router_port) as client:
-                for first_write in workload.definitions() or workload.step(0):
-                    self.assertRaisesRegex(ReplyError, "TypeUnknown", client.call, *first_write)
-                self.assertEqual(client.call("KEYS", workload.key("*")), [])
+        cluster, table = self.cluster_with_table(2, 1, kinds=[GUCCHO, GUCCHO, released, released])
         with table.running():
             hand_over(cluster, cluster.servers[3])
         self.expect_kept_by(table, cluster)
@@ -82,10 +89,13 @@ class Failures(Ordeal):
         with table.running(Allowed("CLUSTERDOWN")):
             until(lambda: cluster.servers[0].cluster_info()["cluster_slots_fail"] != "0", 20, "the shard has failed")
             self.expect_others_served(cluster)
+        table.verify_at([server.port for server in cluster.living()])
         cluster.servers[2].restart()
         cluster.wait_healthy()
         table.take_turns(Allowed("CLUSTERDOWN"), turns=1)  # a blocked client has yet to read its refusal
-        self.assertTrue(all(client.refusals for client in table.clients if client.workload.done))
+        for client in table.clients:
+            if client.workload.done and not client.problem:
+                self.assertEqual(client.refusals == 0, client.workload.belongs_to_cluster, client.workload.name)
         self.expect_kept_by(table, cluster)
 
     def test_a_shard_that_is_frozen_or_busy(self):
@@ -108,6 +118,7 @@ class Failures(Ordeal):
             self.expect_others_served(cluster)
             cluster.servers[2].call("CONFIG", "SET", directive, 0)
             self.expect_kept_by(table, cluster)
+        self.assertFalse(any(client.refusals for client in table.clients if client.workload.belongs_to_cluster))
 
     def test_slots_that_are_taken_without_their_keys(self):
         """The first node takes most slots of the second, which sets their keys aside."""
@@ -124,7 +135,7 @@ class Failures(Ordeal):
         self.expect_kept_by(table, cluster)
 
     def test_a_tail_that_is_set_aside_and_recovered(self):
-        cluster, table = self.cluster_with_table(2, 1)
+        cluster, table = self.cluster_with_table(2, 1, acknowledge="primary")
         primary, replica = cluster.servers[1], cluster.servers[3]
         cluster.wait_replicated()
         cut_off(replica)
@@ -160,7 +171,7 @@ class Restarts(Ordeal):
         for server in cluster.servers:
             self.assertEqual(server.terminate(), 0)
         for server in cluster.servers:
-            server.restart()
+            table.verify_at([server.restart().port])  # the first one has only its own files
         cluster.wait_healthy()
         table.close()
         self.expect_kept_by(table, cluster)
@@ -210,7 +221,9 @@ class Operations(Ordeal):
         cluster = self.local(replicas=1)
         ports = itertools.cycle([node.router_port for node in cluster.nodes()])
         table = self.table_at(lambda: next(ports))
-        self.change(cluster, table, Allowed("Cursor not found", closed_connections=True), config={"io-threads": "3"})
+        # A node that has just started may not have heard yet from one that restarts beside it.
+        allowed = Allowed(f"Cursor not found|{PARTLY_DONE}", closed_connections=True)
+        self.change(cluster, table, allowed, config={"io-threads": "3"})
 
 
 class Copies(Ordeal):

@@ -1,5 +1,6 @@
 """The state directory and the import of a release go on. Their ports are fixed, so each test gets a network of its own."""
 
+import json
 import unittest
 from pathlib import Path
 
@@ -42,13 +43,24 @@ class ReleasedState(unittest.TestCase):
         self.expect_transactions_and_usernames(self.client_of("15e9b1b"), "15e9b1b")
 
     def test_the_hash_seed_documents_indexes_and_the_archive_stay(self):
-        client = self.client_of("3cb09ee9")
-        self.assertEqual({node.call("CONFIG", "GET", "hash-seed")[1] for node in self.cluster.nodes()},
-                         {b"4MlLZnVLdSq9oGhDHtLCnioRSiQiQTDn"})
+        self.expect_documents_and_archive(self.client_of("3cb09ee9"), "3cb09ee9", b"4MlLZnVLdSq9oGhDHtLCnioRSiQiQTDn")
+
+    def test_filters_suggestions_further_ports_and_keys_that_were_set_aside_stay(self):
+        client = self.client_of("0a889af4")
+        self.assertEqual(client.call("BF.MEXISTS", "seen", "alice", "bob"), [1, 0])
+        self.assertEqual(client.call("FT.SUGGET", "cities", "ber"), [b"Berlin"])
+        with Connection(7500) as reader, Connection(7600) as sentinel:
+            self.assertEqual([reader.call("ROLE")[0], sentinel.call("ROLE")[0]], [b"slave", b"sentinel"])
+        until(lambda: self.cluster.condition("CopySetAside") == "True", 30, "the operator reports the file")
+        self.assertEqual(json.loads(self.cluster.run("recover", "--json").stdout.splitlines()[-1])["result"]["different"], 1)
+        self.expect_documents_and_archive(client, "0a889af4", b"dATjA2rjhUVSZ8kYwOAlhmOVbVb0l5rS")
+
+    def expect_documents_and_archive(self, client, commit, hash_seed):
+        self.assertEqual({node.call("CONFIG", "GET", "hash-seed")[1] for node in self.cluster.nodes()}, {hash_seed})
         self.assertEqual(client.call("JSON.GET", "item:1"), b'{"name":"Green tea"}')
         self.assertEqual(client.call("FT.SEARCH", "shop", "tea", "NOCONTENT"), [1, b"item:1"])
         until(lambda: list(Path(self.cluster.directory).glob("backups/default/test/*/log/*.segment")), 60, "the archiver writes")
-        self.expect_transactions_and_usernames(client, "3cb09ee9")
+        self.expect_transactions_and_usernames(client, commit)
 
     def expect_transactions_and_usernames(self, client, commit):
         released = Path(ROOT, "tests/compat/released", commit, "state/whole")
@@ -99,3 +111,7 @@ class ReleasedImport(FilesCase):
 
 class ReleasedImportWithHistories(ReleasedImport):
     commit = "3cb09ee9"
+
+
+class ReleasedImportWithChecksums(ReleasedImport):
+    commit = "0a889af4"

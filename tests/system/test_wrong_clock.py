@@ -3,7 +3,9 @@
 import glob
 import time
 
+from integration.lib import resp
 from integration.lib.router import RouterCase, key_in, routed_cluster
+from integration.lib.spans import counter
 from integration.lib.wait import until
 
 FIRST, SECOND, THIRD = key_in(0, 100), key_in(6000, 6100), key_in(12000, 12100)
@@ -43,6 +45,22 @@ class WrongClock(RouterCase):
                     self.assert_lives_a_minute(wrong, THIRD)
                     self.assertEqual(client.call("COPY", THIRD, FIRST), 1)
                     self.assert_lives_a_minute(first, FIRST)
+
+    def test_transactions_that_conflict_end_well_with_either_clock(self):
+        """A coordinator that meets a busy lock gives up the locks that it has, before it has chosen a time."""
+        for seconds in (120, -120):
+            with self.subTest(seconds=seconds):
+                servers = self.cluster_with(seconds)
+                clients = [self.raw(server) for server in servers]
+
+                def has_conflicts(clients=clients, wrong=servers[2]):
+                    for number, client in enumerate(clients):
+                        client.send(resp.encode("MSET", FIRST, number, SECOND, number))
+                    self.assertEqual([client.read() for client in clients], ["OK"] * 3)
+                    return counter(wrong, "router_lock_conflicts") >= 20
+
+                until(has_conflicts, 60, "the wrong node has met busy locks")
+                self.assertEqual(len(set(clients[2].call("MGET", FIRST, SECOND))), 1)
 
     def test_a_move_to_a_node_with_another_time_is_refused(self):
         source, _, wrong = self.cluster_with(120)

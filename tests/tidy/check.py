@@ -166,6 +166,8 @@ def pure_folders_are_pure(tree):
         if folder is None or re.match(rules.NOT_VALUES, name):
             continue
         for number, header, quoted in includes(tree.text(name)):
+            if (name, header) in rules.PURE_HEADER_EXCEPTIONS:
+                continue
             if header in rules.IMPURE_BASE_HEADERS:
                 bad.append(f"{name}:{number}: {folder} is pure and may not include {header}")
             if not quoted and (header in rules.IMPURE_HEADERS or re.search(r"[/.]", header)
@@ -216,12 +218,13 @@ def keys_leave_by_the_door(tree: Tree) -> list[str]:
             if any(name not in files and re.search(call, line) for call, files in rules.DOOR_CALLS.items())]
 
 
-def bytes_are_copied_as_blocks(tree):
-    """g++ 12 compiles std::ranges::copy into a loop over single bytes (node/base/copy.h)."""
-    return [f"{name}:{number}: use copy_bytes() of node/base/copy.h, or std::copy" for name in tree.cpp()
-            if name.startswith("node/")
-            for number, line in enumerate(without_comments_and_strings(tree.text(name)).splitlines(), 1)
-            if "ranges::copy(" in line]
+def results_of_parsers_are_checked(tree: Tree) -> list[str]:
+    """An empty optional or Result has no value, and * and -> do not check that. value() does."""
+    call = r"(?:[\w.:]*[.:])?(?:parse|decode)\w*\("
+    unchecked = re.compile(rf"(?<![\w)\]] )\*{call}|\b{call}(?:[^()]|\([^()]*\))*\)->")
+    return [f"{name}:{structure.line_of(text, match.start())}: the result of a parser is used without a check"
+            for name, source in _sources(tree).items() for text in [without_comments_and_strings(source)]
+            for match in unchecked.finditer(text)]
 
 
 def files_say_what_they_are_for(tree):
@@ -298,7 +301,7 @@ def core_has_no_tangle(tree: Tree) -> list[str]:
 
 
 CHECKS = [includes_follow_the_rule, links_follow_the_rule, includes_are_linked, sources_are_built, pure_folders_are_pure,
-          third_party_headers_stay_confined, runtime_types_do_not_leak, only_one_file_prefetches, bytes_are_copied_as_blocks,
+          third_party_headers_stay_confined, runtime_types_do_not_leak, only_one_file_prefetches,
           files_say_what_they_are_for, nothing_is_marked_unfinished, no_path_of_one_machine, markdown_links_resolve,
           markdown_source_paths_exist, only_types_tell_types_apart, few_command_names_are_compared, layers_look_down,
-          core_has_no_tangle, nothing_cites_what_readers_lack, keys_leave_by_the_door]
+          core_has_no_tangle, nothing_cites_what_readers_lack, keys_leave_by_the_door, results_of_parsers_are_checked]

@@ -6,14 +6,24 @@
 import json
 import re
 import shlex
+import subprocess
 import sys
+from functools import cache
 from pathlib import Path
+
+
+@cache
+def _library_of(compiler: str) -> str:
+    """The option that gives clang the C++ library of this compiler. By itself, clang would take Debian's older one."""
+    libgcc = subprocess.check_output([compiler, "-print-libgcc-file-name"], text=True).strip()
+    return f"--gcc-install-dir={Path(libgcc).parent}"
 
 
 def _options_of(command: str) -> list[str]:
     """The options of a command of g++ that clang needs, each as one word."""
     command = re.sub(r" -(include|o|c|x) \S+| (-O|-W|-fP|--param=)\S+", "", command).replace(" -isystem ", " -isystem")
-    return shlex.split(command)[1:]
+    compiler, *options = shlex.split(command)
+    return [_library_of(compiler), *options]
 
 
 def units_of(build: Path) -> dict[Path, list[str]]:

@@ -10,6 +10,8 @@ ALLOWED = {
     "node/resp": ["node/base"],
     "node/store": ["node/base", "node/slots"],
     "node/bus": ["node/base", "node/slots", "node/timelines"],
+    "node/settings": ["node/base", "node/bus"],
+    "node/guard": ["node/base", "node/bus", "node/settings"],
     "node/cluster": ["node/base", "node/slots", "node/timelines", "node/discard", "node/bus"],
     "node/routing": ["node/base", "node/slots", "node/cluster"],
     "node/config": ["node/base"],
@@ -44,7 +46,8 @@ ALLOWED = {
                      "node/config", "node/acl", "node/metrics", "node/rdb", "node/scripting", "node/commands",
                      "node/machine", "node/net", "node/files", "node/oplog", "node/dataset", "node/replication",
                      "node/migration", "node/persistence", "node/memory", "node/outcomes", "node/locks", "node/pubsub",
-                     "node/timelines", "node/discard", "node/hotkeys", "node/search", "node/indexer"],
+                     "node/timelines", "node/discard", "node/hotkeys", "node/search", "node/indexer", "node/settings",
+                     "node/guard"],
     "node/admin": ["node/base", "node/files", "node/slots", "node/cluster", "node/config", "node/metrics", "node/timelines"],
     "node/supervise": ["node/base"],
     "node/app": ["node"],
@@ -71,8 +74,8 @@ ALLOWED = {
     "operator/transfer/merge": ["node/base", "node/resp", "node/store", "node/rdb", "node/types", "operator/transfer",
                                 "operator/transfer/client", "operator/transfer/store"],
     "operator/transfer/restore": ["node/base", "node/slots", "node/resp", "node/store", "node/commands", "node/persistence",
-                                  "node/scripting", "operator/transfer", "operator/transfer/client", "operator/transfer/store",
-                                  "operator/transfer/merge"],
+                                  "node/machine", "node/scripting", "operator/transfer", "operator/transfer/client",
+                                  "operator/transfer/store", "operator/transfer/merge"],
     "operator/top": ["node/base", "node/resp", "operator/transfer/client"],
     "operator/app": ["node/base", "node/slots", "node/metrics", "node/supervise", "operator"],
 }
@@ -124,7 +127,7 @@ DOOR_CALLS = {
 
 # Folders that compute only: time is passed in, effects are returned. They may link each other, and nothing else of ours
 # but node/base, whose log and random sources they may not include.
-PURE = ["node/outcomes", "node/locks", "node/pubsub", "node/timelines", "node/discard",
+PURE = ["node/outcomes", "node/locks", "node/pubsub", "node/timelines", "node/discard", "node/settings", "node/guard",
         "node/memory", "node/slots", "node/resp", "node/store", "node/bus", "node/cluster", "node/routing", "node/config",
         "node/acl", "node/types", "node/search", "node/indexer", "operator/model", "operator/plan"]
 # In node/types, the rule is for the values and their codecs only.
@@ -136,7 +139,7 @@ IMPURE_BASE_HEADERS = ["node/base/clock.h", "node/base/descriptor.h", "node/base
 
 # Libraries that only compute.
 PURE_LIBRARIES = ("fmt/", "openssl/crypto.h", "openssl/sha.h", "nlohmann/", "yaml-cpp/", "re2/", "simdjson.h", "xxhash.h",
-                  "libstemmer.h", "utf8proc.h", "hwy/", "experimental/propagate_const")
+                  "libstemmer.h", "utf8proc.h", "hwy/", "experimental/propagate_const", "absl/time/time.h")
 
 # Standard headers that a pure folder does not include. Every other header that is not of the C++ standard library is
 # refused; <cstdio> is allowed for snprintf, and what it has for files is among the words below.
@@ -156,6 +159,9 @@ IMPURE_WORDS = [
 ]
 # The active journal is an implicit argument of one command, which may reach any keyspace. No two threads share it.
 PURE_EXCEPTIONS = {("node/store/journal.h", "thread_local")}
+# These files call only inet_pton() and strftime_l(), which convert text and use no socket or clock.
+PURE_HEADER_EXCEPTIONS = {("node/cluster/membership/ip_address.cc", "arpa/inet.h"),
+                          ("node/search/aggregate/calendar.cc", "ctime")}
 
 # Third-party headers -> the only folders that may include them: each costs seconds to compile or ties us to a library.
 CONFINED = {
@@ -166,15 +172,15 @@ CONFINED = {
     "spdlog/": ["node/base"],
     "cpprest/": ["operator/backend/kubernetes/api"],
     "pplx/": ["operator/backend/kubernetes/api"],
-    "expat.h": ["operator/transfer/store"],
+    "pugixml.hpp": ["operator/transfer/store"],
     "zstd.h": ["operator/transfer/store"],
-    "curl/": ["operator/transfer/store"],
-    "boost/": ["node/metrics", "operator/backend/kubernetes/api"],
+    "curl/": ["operator/settings", "operator/transfer/client", "operator/transfer/store"],
+    "boost/": ["node/metrics", "operator/backend/kubernetes/api", "operator/transfer/store"],
     "openssl/": ["node/acl", "node/net", "node/scripting", "operator/settings", "operator/backend/kubernetes",
                  "operator/transfer/store"],
     "simdjson.h": ["node/types"],
     "libstemmer.h": ["node/search"],
-    "utf8proc.h": ["node/search"],
+    "utf8proc.h": ["node/base", "node/scripting", "node/search", "operator/app"],
     "hwy/": ["node/search"],
     "lua5.1/": ["node/scripting"],
     "yaml-cpp/": ["operator/model"],

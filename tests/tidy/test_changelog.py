@@ -8,6 +8,7 @@ from pathlib import Path
 CHANGELOG = Path(__file__).resolve().parents[2] / "CHANGELOG.md"
 # The digest of each section but the first. A release adds its line when it begins the next version's section.
 RELEASED = {
+    "0.5.0": "6bbe91e108c026c7",
     "0.4.0": "8dfad993f9faa263",
     "0.3.0": "aca6f13ac2668c1b",
     "0.2.0": "da8e26e3108beab2",

@@ -14,6 +14,7 @@ SETTERS = re.compile(r'''\b(?:put|put_hold|add|none)\(\s*"([A-Z]\w+)",
 class Conditions(unittest.TestCase):
     def test_each_has_an_entry_and_each_entry_a_condition(self) -> None:
         sources = [*(ROOT / "operator/plan" / name for name in ("status.cc", "status_ready.cc", "transfers.cc")),
+                   ROOT / "operator/plan/old_release.cc",
                    ROOT / "operator/engine/reconciler.cc", ROOT / "operator/engine/rival_watch.h",
                    ROOT / "operator/engine/settings_keeper.cc", *(ROOT / "operator").glob("settings/*.cc"),
                    *(ROOT / "operator").glob("backend/**/*.cc")]

@@ -67,6 +67,10 @@ CLEAN = {
 
 # (check, file, what is written into it, the start of the finding)
 PLANTED = [
+    ("results_of_parsers_are_checked", "node/slots/s.cc", "// A file that trusts.\nint a = *b::parse_slot(c);\n",
+     "node/slots/s.cc:2: the result of a parser"),
+    ("results_of_parsers_are_checked", "node/slots/s.cc", "// A file that trusts.\nint a = decode(b(c))->d;\n",
+     "node/slots/s.cc:2: the result of a parser"),
     ("includes_follow_the_rule", "node/slots/s.cc", '// A file that breaks it.\n#include "node/store/t.h"\n',
      "node/slots/s.cc:2: node/slots may not include node/store/t.h"),
     ("includes_follow_the_rule", "node/runtime/worker/w.h", '// A worker that knows too much.\n#include "node/runtime/router/r.h"\n',
@@ -104,8 +108,6 @@ PLANTED = [
      "node/base/a.cc:2: drops keys or gives a proof"),
     ("only_one_file_prefetches", "node/base/a.cc", "// A file of the base.\nvoid f(int* p) { __builtin_prefetch(p); }\n",
      "node/base/a.cc:2: use prefetch()"),
-    ("bytes_are_copied_as_blocks", "node/base/a.cc", "// A source file.\nvoid f() { std::ranges::copy(a, b); }\n",
-     "node/base/a.cc:2: use copy_bytes()"),
     ("files_say_what_they_are_for", "node/base/a.h", "#pragma once\n// Too late to say it here.\n", "node/base/a.h:1: the first"),
     ("files_say_what_they_are_for", "tests/x.py", "#!/usr/bin/python3\nimport os\n", "tests/x.py:1: the first line"),
     ("files_say_what_they_are_for", "node/base/a.h", "// short\n", "node/base/a.h:1: the first line"),

@@ -39,7 +39,7 @@ BUDGETS = """calibration_seconds = 0.05
 cpu_seconds = {build = 6000, spinning = 0}
 waiting_seconds = {}
 """
-CMAKE = """cmake_minimum_required(VERSION 3.25)
+CMAKE = """cmake_minimum_required(VERSION 4.4)
 project(small NONE)
 enable_testing()
 include(cmake/GucchoTests.cmake)

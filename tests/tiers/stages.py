@@ -58,7 +58,7 @@ class Step:
 
     name: str
     command: Sequence[str]
-    needs: Sequence["Step"] = ()
+    needs: Sequence[Step] = ()
     undo: Sequence[str] = ()
     beside: bool = False  # it runs in the background from the start, on processors that nothing else wants
     targets: Sequence[str] = ()  # the targets of CMake that it builds; they follow the command's words
@@ -67,7 +67,7 @@ class Step:
     def words(self) -> list[str]:
         return [*self.command, *self.targets]
 
-    def building(self, targets: Sequence[str]) -> "Step":
+    def building(self, targets: Sequence[str]) -> Step:
         """If this step is a build, it builds only these targets."""
         return replace(self, name=f"build {' '.join(targets)}", targets=targets) if self.targets else self
 
@@ -84,7 +84,7 @@ class Stage:
     def tests(self) -> list[str]:
         raise NotImplementedError
 
-    def narrowed(self, filters: Sequence[str]) -> "Stage | None":
+    def narrowed(self, filters: Sequence[str]) -> Stage | None:
         """The stage with only the needs of the tests that match, or None if no test matches. It builds nothing."""
         return self if any(matches(filters, name) for name in self.tests()) else None
 

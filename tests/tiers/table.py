@@ -1,5 +1,6 @@
 """The tiers: the stages of each, the steps that those need, and the inputs that name its stamp."""
 
+import sys
 from typing import Any
 
 from .stages import ROOT, Command, CTests, PythonTests, Stage, Step, Tier, When
@@ -47,7 +48,6 @@ CLIENTS = Step("client programs", dev("deps clients"), [VALKEY, SYSTEM_PACKAGES]
                sign=r"tests/compat/(clients|suites)/|tests/integration/lib/s3\.py|import .*\bREDIS_8\b")
 HISTORY_CHECKER = Step("the checker of histories", dev("deps checker"), [SYSTEM_PACKAGES])
 LAST_RELEASE = Step("the last release", dev("deps last-release"), [PACKAGES], beside=True, sign=r"last_release\.py")
-OLDER_RELEASE = Step("release 0.3.0", dev("deps older-release"), [PACKAGES])
 DEBIAN_PACKAGE = Step("Debian package", dev("package"), [PROGRAMS_BUILD])
 KUBERNETES = Step("Kubernetes' programs", dev("e2e build"), [PACKAGES])
 IMAGE = Step("image", dev("image"), [PROGRAMS_BUILD])
@@ -87,7 +87,7 @@ ASAN_ALL_ROUNDS = {**ASAN, "GUCCHO_TEST_FULL": "1"}
 SWEEPS = r"^operator_engine_test\.(Restart\.|Primaries\.(ADeathHalfWay|AnotherOperator|TakenBack))|\.ArchiveHistories\."
 NO_PAGES = r"\.DefragmentationGivesSparsePagesBack$"  # under ASan the slab allocator has no pages
 TSAN = {"GUCCHO_TEST_BINARIES": f"{ROOT}/build/tsan/bin",
-        "TSAN_OPTIONS": f"halt_on_error=1 suppressions={ROOT}/tests/tsan.supp"}
+        "TSAN_OPTIONS": "halt_on_error=1"}
 
 
 def on_the_cluster(name: str, marks: list[str], *needs: Step) -> PythonTests:
@@ -123,7 +123,7 @@ TIERS = [
     ]),
     Tier("kubernetes", When.DUE, [on_the_cluster("Kubernetes, clusters", ["plain"], LAST_RELEASE, CLIENTS)],
          inputs=[*EVERY_TIER, *PYTHON_HARNESS, *PRODUCT, "tests/e2e", "tests/compat/__init__.py", "tests/compat/last_release.py",
-                 "tests/compat/clients", "docs/kubernetes", "docs/tutorial.md",
+                 "tests/compat/clients", "docs/kubernetes", "docs/security.md", "docs/tutorial.md",
                  "tests/integration/CMakeLists.txt", "tests/integration/tools", "tests/integration/tally"],
          # These tests send few kinds of commands. The smoke tier sends them too, and "system" moves slots and fails over.
          left_to_others=["node/commands", *(str(path.relative_to(ROOT)) for path in sorted(ROOT.glob("node/types/*/commands")))]),
@@ -144,7 +144,7 @@ TIERS = [
         PythonTests(name="nodes under tsan", needs=[TSAN_BUILD], programs=["guccho-node"], folders=["integration"],
                     filters=["integration.test_order", "Aof.test_it_rewrites", "Aof.test_switched", "SeveralWorkers",
                              "AnyKey.test_an_undone", "AnyKey.test_a_pipeline", "AnyKey.test_a_refused"], environment=TSAN),
-    ], inputs=[*EVERY_TIER, *PYTHON_HARNESS, "node", "proto", "tests/tsan.supp", "tests/integration", "tests/unit/CMakeLists.txt",
+    ], inputs=[*EVERY_TIER, *PYTHON_HARNESS, "node", "proto", "tests/integration", "tests/unit/CMakeLists.txt",
                *(f"tests/unit/{name.removesuffix('_test')}" for name in THREADED_TESTS)]),
     Tier("system", When.DUE, [
         SLOW,
@@ -160,9 +160,9 @@ TIERS = [
     ], inputs=[*EVERY_TIER, *ALL_CPP]),
     Tier("mutants", When.NIGHTLY, [
         ctests("the simulator's mutants", "mutants", CONFIGURE["release"]),
-        Command(name="the mutants of the door", needs=[PACKAGES], command=["/usr/bin/python3", "tests/sim/whole/mutants.py"]),
+        Command(name="the mutants of the door", needs=[PACKAGES], command=[sys.executable, "tests/sim/whole/mutants.py"]),
         Command(name="the comparison's mutants", needs=[PACKAGES],
-                command=["/usr/bin/python3", "tests/compat/differential/mutants.py"]),
+                command=[sys.executable, "tests/compat/differential/mutants.py"]),
     ]),
     Tier("suites", When.NIGHTLY, [Command(name="client suites", needs=[PACKAGES], command=dev("suites"))]),
     Tier("fuzz", When.NIGHTLY, [Command(name="each fuzz target", needs=[PACKAGES], command=dev("fuzz all 180"))]),
@@ -170,8 +170,6 @@ TIERS = [
         ctests("the operator's sweeps, asan", "unit", ASAN_BUILD, ASAN_OPERATOR_BUILD, preset="asan",
                environment=ASAN_ALL_ROUNDS, only=SWEEPS),
         on_the_cluster("Kubernetes, long tests and the harness", ["extended"], CLIENTS),
-        PythonTests(name="beside release 0.3.0", needs=[PROGRAMS_BUILD, VALKEY, OLDER_RELEASE], folders=["compat"],
-                    marks=["older-release"]),
         # An edited source leaves its group, so each source must compile alone.
         Command(name="each source alone", needs=[PACKAGES], command=dev("build dev")),
     ]),

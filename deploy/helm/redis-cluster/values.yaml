@@ -5,9 +5,9 @@ spec:
   primaries: 3
   replicasPerPrimary: 1
   # deletionProtection: true
-  # durability: {acknowledge: replica}
+  # durability: {acknowledge: primary}
   # tls: {secretName: shop-tls}
-  # nodeTLS: All
+  # nodeTLS: Bus  # a new cluster has All
   # listeners: [{name: public, target: Router, type: LoadBalancer}]
   # networkPolicy: {clientsFrom: [], metricsFrom: []}
   # rotationGraceSeconds: 3600

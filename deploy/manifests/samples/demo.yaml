@@ -1,4 +1,4 @@
-# The demo's cluster: 3 primaries with a replica each, nothing kept on disk but the cluster's own state.
+# The demo's cluster: 3 primaries with a replica each, and default settings.
 apiVersion: guccho.io/v1
 kind: RedisCluster
 metadata:

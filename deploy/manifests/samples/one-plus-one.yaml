@@ -1,5 +1,5 @@
-# One primary with one replica. Two cannot outvote each other, so nothing is decided by vote (condition
-# NoAutomaticFailover): the operator orders the take-over once the world that runs the nodes has proof of a death.
+# One primary with one replica. Two cannot outvote each other, so no replica is elected while its primary is
+# down (condition NoAutomaticFailover). It takes over when the primary restarts, or when that primary's storage is gone.
 apiVersion: guccho.io/v1
 kind: RedisCluster
 metadata:

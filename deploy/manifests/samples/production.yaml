@@ -19,9 +19,7 @@ spec:
   resources:
     requests: {cpu: '1'}
     limits: {memory: 4Gi}
-  # A reply waits until the in-sync replica has the write.
-  durability: {acknowledge: replica}
-  # Each node keeps an append-only file on a PVC. You cannot add storage to a running cluster.
+  # Each node keeps an append-only file on a PVC.
   persistence:
     mode: log
     storage: {size: 12Gi}

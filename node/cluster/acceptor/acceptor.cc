@@ -1,6 +1,8 @@
 // Makes, stores and ends a voter's promises. obstacles.cc checks whether a promise forbids a new proposal.
 #include "node/cluster/acceptor/acceptor.h"
 
+#include <tuple>
+
 #include "node/cluster/acceptor/conflicts.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/ownership/slot_ownership.h"
@@ -56,8 +58,8 @@ void Acceptor::promise(const Proposal& proposal) {
     case Decision::kVote:
       epochs_.vote_for(proposer->id);
       // Keep the vote as an open vote until its outcome is known, but only if the candidate will report that outcome.
-      // Redis and older releases never report a lost election, so a vote for them would stay open forever.
-      if (proposer->version.knows_claims()) remember_vote({proposer->id, proposer->primary->id, proposal.epoch});
+      // Redis and Valkey never report a lost election, so a vote for them would stay open forever.
+      if (proposer->is_guccho()) remember_vote({proposer->id, proposer->primary->id, proposal.epoch});
       if (proposal.standing != bus::Standing()) void_in_sync_sets_of(proposer->id, ConfigEpoch(proposal.epoch.value));
       return files_->save_now();
     case Decision::kReelection:
@@ -107,7 +109,12 @@ void Acceptor::void_in_sync_sets_of(const NodeId& candidate, ConfigEpoch epoch) 
 
 void Acceptor::learn_in_sync_sets(const bus::Ledger& ledger) {
   for (const InSyncSet& set : ledger.rosters) {
-    if (nodes_->contains(set.primary)) store_in_sync_set(set);
+    if (!nodes_->contains(set.primary)) continue;
+    const InSyncSet* known = sets_.of(set.primary);
+    const bool is_news = known == nullptr || std::tie(set.epoch, set.number) > std::tie(known->epoch, known->number);
+    // This node saves each of its own sets before it sends that set.
+    has_old_state_ |= set.primary == self_->id && set.number != 0 && is_news;
+    store_in_sync_set(set);
   }
 }
 

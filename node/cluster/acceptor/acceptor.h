@@ -79,6 +79,8 @@ class Acceptor : Context {
   const std::vector<bus::OpenVote>& votes() const { return votes_; }
   const std::vector<bus::Claim>& claims() const { return claims_; }
   const InSyncSets& in_sync_sets() const { return sets_; }
+  // True if a peer knew a later in-sync set of this node than the state file had. That file is then from a snapshot.
+  bool has_old_state() const { return has_old_state_; }
   ConfigEpoch refused_up_to() const { return refused_up_to_; }
   // Returns the owners, claims, votes and in-sync sets that this node knows.
   bus::Ledger ledger() const;
@@ -123,6 +125,7 @@ class Acceptor : Context {
   std::vector<bus::Claim> claims_;
   ConfigEpoch refused_up_to_;
   InSyncSets sets_;
+  bool has_old_state_ = false;
 };
 
 // Adds the vote, keeping only the newest one for each candidate. Returns false if `votes` is unchanged.

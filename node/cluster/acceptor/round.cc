@@ -16,6 +16,7 @@ void Round::add(std::vector<NodeId>& answers, const NodeId& voter) {
   if (!is_current()) {
     electorate_tag_ = context_->voters_->list_tag();
     accepted_.clear();
+    steady_.clear();
     refused_.clear();
   }
   if (std::ranges::count(answers, voter) == 0) answers.push_back(voter);
@@ -39,7 +40,9 @@ void Round::note_answer(const Node& sender, const bus::Message& message) {
   const Voters& voters = *context_->voters_;
   const bool same_voters = voters.votes_by_list() ? voters.names_our_list(own) : !own.by_list;
   if (!own.meant || own.unsure || !same_voters) return;
-  add(body.step == bus::ClaimBody::Step::kRefused ? refused_ : accepted_, sender.id);
+  if (body.step == bus::ClaimBody::Step::kRefused) return add(refused_, sender.id);
+  add(accepted_, sender.id);
+  if (!own.list_accepted) add(steady_, sender.id);
 }
 
 bool Round::has_accepted(const NodeId& voter) const {
@@ -61,6 +64,12 @@ Tally Round::count(std::span<const NodeId> voters, bool with_self) const {
   std::ranges::for_each(voters, add_voter);
   if (with_self && !context_->voters_->is_unsure()) add_voter(context_->self_->id);
   return tally;
+}
+
+// A steady voter hands its promise on when it accepts the next voter list, and no list is decided without one of them.
+bool Round::meets_every_majority(bool with_self) const {
+  const auto steady = is_current() ? steady_ : std::span<const NodeId>();
+  return context_->voters_->meets_every_majority(count(accepted(), with_self), count(steady, with_self));
 }
 
 bool Round::depends_on_doubtful_voters() const {

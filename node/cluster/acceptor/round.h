@@ -34,7 +34,10 @@ class Round {
   // These two record an answer without checking its sender's voter list. The caller must do the checks.
   void add_acceptance(const NodeId& voter);
   void add_refusal(const NodeId& voter);
-  void forget_acceptance(const NodeId& voter) { std::erase(accepted_, voter); }
+  void forget_acceptance(const NodeId& voter) {
+    std::erase(accepted_, voter);
+    std::erase(steady_, voter);
+  }
   void close_votes(const NodeId& candidate, CurrentEpoch epoch) { erase_votes(told_.votes, candidate, epoch); }
 
   // These two return the voters that have accepted or refused. Answers given under another voter list are left out.
@@ -51,6 +54,9 @@ class Round {
   // and only toward the list's majority.
   Tally count(std::span<const NodeId> voters, bool with_self) const;
   bool is_won(bool with_self) const { return count(accepted(), with_self).is_majority(); }
+  // True if each majority includes a voter that has accepted. Two such groups need not share a voter, so this suffices
+  // only for a proposal whose rivals all need a majority.
+  bool meets_every_majority(bool with_self) const;
   bool is_lost(bool with_self) const { return count(refused(), with_self).prevents_majority(); }
   // True if the round is not won, but would be if the votes of possibly replaced primaries counted (see count()).
   bool depends_on_doubtful_voters() const;
@@ -66,6 +72,7 @@ class Round {
   Instant ask_at_;
   uint64_t electorate_tag_ = 0;  // identifies the voter list under which the answers came
   std::vector<NodeId> accepted_;
+  std::vector<NodeId> steady_;  // those of `accepted_` that had accepted no next voter list when they answered
   std::vector<NodeId> refused_;
   bus::Ledger told_;
 };

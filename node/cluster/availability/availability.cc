@@ -8,8 +8,10 @@
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/election/election.h"
 #include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/files/state_files.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/incarnations/incarnations.h"
+#include "node/cluster/leases/leases.h"
 #include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/voters/voters.h"
@@ -34,7 +36,7 @@ DownReason Availability::judge() {
   if (recovery_->is_asking_replicas()) return DownReason::kAskingReplicas;
   if (config_.require_full_coverage && (slots_->assigned() < kSlotCount || census.slots_fail > 0))
     return DownReason::kUncovered;
-  if (!census.meets_every_majority) return DownReason::kMinority;
+  if (!census.meets_every_majority || leases_->has_lapsed()) return DownReason::kMinority;
   return self_->is_primary() && !is_serving() && wait_for_news() ? DownReason::kRejoining : DownReason::kNone;
 }
 
@@ -63,7 +65,11 @@ void Availability::update() {
 std::optional<std::string_view> Availability::wait_of_primary() const {
   if (!voters_->census().meets_every_majority) return "NoMajority";
   if (recovery_->is_awaiting_takeover()) return copy_->is_outdated() ? "FilesOutdated" : "AwaitingReplica";
-  if (in_sync_->waits_for_voters()) return voters_->reaches_quorum() ? "RosterUnconfirmed" : "NoMajority";
+  if (in_sync_->waits_for_voters()) {
+    if (!files_->can_save()) return "StateNotSaved";
+    return in_sync_->waits_for_sync() ? "AofNotWritten" : "RosterUnconfirmed";
+  }
+  if (leases_->has_lapsed()) return "NoLease";
   if (std::ranges::count(acceptor_->claims(), self_->id, &bus::Claim::from) != 0) return "MoveUndecided";
   return std::nullopt;
 }

@@ -47,7 +47,6 @@ struct Node {
   uint16_t slot_count = 0;
 
   // --- from the header of its last message ---
-  bool has_spoken = false;  // true if the node has sent a message since this process started
   PeerVersion version;
   bool takes_extensions = false;
   bool takes_shard_id = false;
@@ -70,8 +69,7 @@ struct Node {
   bool failed() const { return has(bus::kFlagFail); }
   bool owns_slots() const { return slot_count > 0; }
   bool is_guccho() const { return version.is_guccho(); }
-  // True for Redis and Valkey. A node that has sent nothing since this process started is neither Guccho nor Redis.
-  bool is_redis() const { return has_spoken && !is_guccho(); }
+  bool is_other_server() const { return version.is_other_server(); }
   const Node& shard_primary() const { return is_replica() && primary != nullptr ? *primary : *this; }
 };
 
@@ -90,13 +88,6 @@ inline const Node& primary_or_self(const Node& n) {
 inline bool are_of_one_shard(const Node& a, const Node& b) {
   return &primary_or_self(a) == &primary_or_self(b) || a.primary == &b || b.primary == &a ||
          (!a.shard_id.is_null() && a.shard_id == b.shard_id);
-}
-
-// True if the release that `n` runs counts a majority correctly under `list`. Only a *joint* list is a problem.
-// Under such a list, a decision needs both a majority of the listed voters and a majority of the slot owners. An older
-// release does not know that rule, and would count only the listed voters.
-inline bool can_read(const Node& n, const bus::VoterList& list) {
-  return !list.joint || n.version.knows_healing();
 }
 
 // Returns the first 64 bits of the ID. Heartbeats use this short form, for example to name the target of a slot move.

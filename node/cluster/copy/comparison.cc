@@ -5,6 +5,7 @@
 
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failures/failure_detector.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/moves/slot_moves.h"
 #include "node/cluster/recovery/recovery.h"
@@ -85,7 +86,7 @@ bus::GenerationInfo LocalCopy::generation_info() const {
                            .held_partial = is_partial_ || !is_loaded_,
                            .receiving = self_->is_replica() && is_receiving,
                            .boot = replication_.boot,
-                           .keeps_roster = config_.acknowledge_replica && self_->is_primary(),
+                           .keeps_roster = in_sync_->is_required() && self_->is_primary(),
                            .files_fail = fitness_.files_fail};
   recovery_->describe(info);
   return info;
@@ -104,7 +105,7 @@ bus::HistoryInfo LocalCopy::history_info_for(const Node& receiver) const {
 
 std::optional<bus::Witness> LocalCopy::witness_for(const Node& candidate) const {
   const Node* primary = candidate.primary;
-  if (!candidate.version.knows_histories() || primary == nullptr || primary == self_) return std::nullopt;
+  if (!candidate.is_guccho() || primary == nullptr || primary == self_) return std::nullopt;
   if (!primary->told.copy.is_known() || primary->told.is_loading) return std::nullopt;
   return bus::Witness{primary->told.copy, std::chrono::duration_cast<Millis>(now() - primary->told_at)};
 }

@@ -150,8 +150,8 @@ void LocalCopy::review_outdated() {
 }
 
 // Makes this copy the shard's data, and records a loss if the copy may lack writes.
-void LocalCopy::on_promotion() {
-  if (self_->primary != nullptr && self_->primary->owns_slots()) record_loss_by_promotion();
+void LocalCopy::on_promotion(Mandate mandate) {
+  if (self_->primary != nullptr && self_->primary->owns_slots()) record_loss_by_promotion(mandate);
   inherit_root();
   released_root_ = TimelineName();
   end_outdated();

@@ -22,6 +22,9 @@ namespace guccho::cluster {
 // means that one of the two timelines is not known.
 enum class Origin : uint8_t { kShard, kForeign, kUnknown };
 
+// The right by which a replica takes over. Only an election shows that its primary had not dropped it.
+enum class Mandate : uint8_t { kElection, kOrder };
+
 class LocalCopy : Context {
  public:
   using Context::Context;
@@ -68,7 +71,7 @@ class LocalCopy : Context {
   void serve_after_loss(DataLoss::Kind kind, bool is_accepted);
   void offer_old_files(const Node& new_primary);
   // The `Roles` class calls these five functions when this node's role changes.
-  void on_promotion();
+  void on_promotion(Mandate mandate);
   void before_following(const Node& primary);
   void on_demotion();
   void on_detach();
@@ -132,7 +135,7 @@ class LocalCopy : Context {
   int64_t bytes_only_in_stopped_sibling(const Node& sibling) const;
   int64_t missed_bytes() const;
   bool may_lack_last_writes() const;
-  void record_loss_by_promotion();
+  void record_loss_by_promotion(Mandate mandate);
 
   bool is_loaded_ = false;
   SlotSet non_empty_;

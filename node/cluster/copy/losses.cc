@@ -79,13 +79,14 @@ bool LocalCopy::may_lack_last_writes() const {
   const bool never_followed = held_.source == self_->id && primary.failed();
   // A partial copy was loaded from this node's own files and has not synced since. Such a copy may lack the writes that
   // the primary took while this node was down, unless the primary's files show that nothing is missing.
-  return (is_partial_ && !has_its_files) || never_followed || replication_.diverged || is_outdated() ||
-         in_sync_->is_left_out();
+  return ((is_partial_ || in_sync_->is_left_out()) && !has_its_files) || never_followed || replication_.diverged ||
+         is_outdated();
 }
 
-void LocalCopy::record_loss_by_promotion() {
+void LocalCopy::record_loss_by_promotion(Mandate mandate) {
   const Node& primary = *self_->primary;
-  if (in_sync_->is_in_sync() && !replication_.diverged && !is_outdated()) return;
+  const bool may_be_dropped = in_sync_->is_in_sync() && mandate == Mandate::kOrder;
+  if (in_sync_->is_in_sync() && !may_be_dropped && !replication_.diverged && !is_outdated()) return;
   // True if the primary has written data, and this node's copy is unrelated to that data (began on another timeline).
   const bool is_foreign =
       origin_of(history_, primary) == Origin::kForeign && primary.told.copy.last_write > ReplOffset();
@@ -96,7 +97,7 @@ void LocalCopy::record_loss_by_promotion() {
     return record_loss(DataLoss::Kind::kPromotedEmpty);
   }
   const int64_t missed = missed_bytes();
-  if (missed == 0 && !may_lack_last_writes()) return;
+  if (missed == 0 && !may_be_dropped && !may_lack_last_writes()) return;
   step_->log(LogLevel::kWarning, fmt::format("DataLost: this replica was not in sync and takes over: it {}.",
                                              missed == 0 ? "may lack the last writes"
                                                          : fmt::format("lacks at least {} bytes of writes", missed)));

@@ -24,7 +24,7 @@ void LocalCopy::on_event(const DatasetLoaded& e) {
   // Assume that they came from its primary. Assume nothing about empty files, which may predate the first sync.
   if (is_partial_ && !e.non_empty.empty() && held_.source.is_null()) hold({.source = self_->primary->id});
   step_->emit(SetReplicaOf{.primary = self_->primary->id, .reason = "as before the restart"});
-  if (self_->primary->version.knows_histories()) gossip_->send_ping(*self_->primary);
+  if (self_->primary->is_guccho()) gossip_->send_ping(*self_->primary);
 }
 
 void LocalCopy::on_event(const DatasetStatus& e) {

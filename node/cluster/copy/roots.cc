@@ -61,8 +61,8 @@ void LocalCopy::release_redundant_copy() {
 void LocalCopy::review_root() {
   if (!recovery_->has_settled_data() || !history_.is_known()) return;
   if (history_.root != TimelineName()) return rename_root(*self_, history_.root);
-  // The data does not say where it began, as happens when an older release wrote it. If this node already knows the
-  // shard's root, keep that root, so that it survives a temporary downgrade. If not, use the newest timeline.
+  // The data does not say where it began, as happens when another server wrote it. If this node already knows the
+  // shard's root, keep that root. If not, use the newest timeline.
   if (root_of(*self_).name == TimelineName()) rename_root(*self_, history_.timelines.back().name);
 }
 

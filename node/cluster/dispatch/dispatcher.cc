@@ -11,10 +11,12 @@
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/incarnations/incarnations.h"
+#include "node/cluster/leases/leases.h"
 #include "node/cluster/leftovers/leftovers.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/moves/slot_moves.h"
+#include "node/cluster/orders/guarded_orders.h"
 #include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/reelection/reelection.h"
@@ -47,6 +49,7 @@ void Dispatcher::restore(const PersistedData& stored) {
   moves_->restore(stored);
   leftovers_->restore(stored);
   copy_->restore(stored);
+  in_sync_->restore(stored);
   views_.build();
 }
 
@@ -114,6 +117,7 @@ void Dispatcher::on_event(const Tick&) {
     reminded_at_ = now();
     reelection_->tell_of_failed_candidates();
     in_sync_->ask_for_missed_set();
+    in_sync_->ask_for_lost_sets();
   }
   roles_->tick();
 }
@@ -155,10 +159,11 @@ void Dispatcher::on_event(const DataDropped& e) {
 
 template <class Kind>
 void Dispatcher::on_event(const Kind& e) {
-  deliver(e, *files_, *links_, *gossip_, *step_down_, *moves_, *copy_, *availability_);
+  deliver(e, *files_, *links_, *gossip_, *step_down_, *moves_, *copy_, *availability_, *in_sync_);
 }
 
 void Dispatcher::review() {
+  in_sync_->review_mode();
   incarnations_->review();
   recovery_->review();
   membership_->review();
@@ -166,12 +171,15 @@ void Dispatcher::review() {
   step_down_->review_probes();
   copy_->review_outdated();
   step_down_->review();
+  election_->review_early_requests();
   election_->review();
   reelection_->review();
   availability_->review_presence();
   leftovers_->review();
   copy_->review_root();
   in_sync_->review();
+  orders_->review();
+  leases_->review();
   gossip_->send_news();
 }
 
@@ -192,6 +200,7 @@ void Dispatcher::run_step(const Event& event, Config& config) {
   const bool is_tick = std::holds_alternative<Tick>(event);
   if (is_tick || step_->changes.urgency() >= Urgency::kSoon) availability_->update();
   views_.publish_if_due(is_tick);
+  leases_->publish();
   files_->end_step();
   incarnations_->check();
   recovery_->check();

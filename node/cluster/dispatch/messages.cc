@@ -9,9 +9,11 @@
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/incarnations/incarnations.h"
+#include "node/cluster/leases/leases.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/moves/slot_moves.h"
+#include "node/cluster/orders/guarded_orders.h"
 #include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/reelection/reelection.h"
@@ -32,6 +34,7 @@ void Dispatcher::on_event(const MessageReceived& e) {
   if (const auto type = static_cast<size_t>(h.type); type < step_->stats.received.size()) ++step_->stats.received[type];
   step_->changed(Urgency::kRefresh);
   const Node* sender = find_peer(h.sender);
+  if (!membership_->admits_release(sender, h)) return;
   if (sender != nullptr && !incarnations_->admits_process(*sender, e)) return;
   const bool is_inbound = sender != nullptr && e.link != links_->link_of(*sender);
   if (is_inbound) failures_->note_inbound(*sender);
@@ -51,8 +54,7 @@ void Dispatcher::on_header(const Node& sender, const bus::Header& h) {
   failures_->on_header(sender, h);
   membership_->on_header(sender, h);
   slots_->observe_epochs(sender, h);
-  if (&sender == self_->primary && (h.message_flags & bus::kMessagePaused) != 0)
-    manual_failover_->on_paused_primary(h.offset);
+  manual_failover_->on_header(sender, h);
 }
 
 void Dispatcher::on_heartbeat(const MessageReceived& e) {
@@ -69,9 +71,9 @@ void Dispatcher::on_heartbeat(const MessageReceived& e) {
   if (sender != nullptr || h.type == kMeet) on_entries(sender, body.gossip);
   if (sender != nullptr) gossip_->on_heartbeat(*sender, *e.message);
   // If this is the first answer from this node's primary, ping the primary again at once. The first PING left out this
-  // node's timeline history, since the primary's release was still unknown and might not read histories. A restarted
+  // node's timeline history, since the primary was not yet known to run Guccho. A restarted
   // primary needs that history to see whether this node has writes that the primary's files lack.
-  if (is_first_answer && sender == self_->primary && sender->version.knows_histories()) gossip_->send_ping(*sender);
+  if (is_first_answer && sender == self_->primary && sender->is_guccho()) gossip_->send_ping(*sender);
   if (h.type == kPong) return;
   if (sender != nullptr || h.type == kMeet) return gossip_->send_pong(e.link, sender, body);
   membership_->on_strangers_ping(h);
@@ -85,8 +87,11 @@ void Dispatcher::on_heartbeat_of_peer(const Node& sender, const MessageReceived&
   if (h.type == bus::MessageType::kPing) {
     membership_->on_ping(sender, e);
     failures_->on_ping(sender, e.link);
+    leases_->on_ping(sender, h);
   } else if (h.type == bus::MessageType::kPong && e.link == links_->link_of(sender)) {
     availability_->on_pong(sender, h);
+    leases_->on_pong(sender, h);
+    manual_failover_->on_pong(sender, h);
     links_->offer_light_frames(sender);
     if (membership_->may_not_know_us(sender)) nodes_->touch(sender);
     failures_->on_pong(sender);
@@ -148,7 +153,7 @@ void Dispatcher::on_body(const Node& sender, const bus::Message& m) {
     case kFailoverAuthAck:
       return election_->on_vote(sender, m);
     case kManualFailoverStart:
-      return manual_failover_->on_pause_request(sender);
+      return manual_failover_->on_pause_request(sender, m.header);
     case kUpdate:
       return slots_->on_update(std::get<bus::UpdateBody>(m.body));
     case kPublish:
@@ -177,6 +182,7 @@ void Dispatcher::on_claim_message(const Node& sender, const bus::Message& m) {
   const auto& body = std::get<bus::ClaimBody>(m.body);
   const bool was_owner = is_slot_owner(*self_);
   slots_->learn_owners(body.ledger);
+  in_sync_->note_told_sets(sender);
   const bool has_become_voter = !was_owner && is_slot_owner(*self_) && voters_->votes_by_primaries();
   if (body.step == kPromises || has_become_voter) acceptor_->inherit_promises(body.ledger);
   switch (body.step) {
@@ -201,6 +207,7 @@ void Dispatcher::on_claim_message(const Node& sender, const bus::Message& m) {
     case kAskEpoch:
       return slots_->on_epoch_request(sender, body.claim);
     case kGranted:
+      orders_->on_epoch_granted(sender, m);
       return slots_->on_epoch_granted(sender, m);
     case kQuery:
       return moves_->on_arrival_query(sender, body.claim);

@@ -6,6 +6,7 @@
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/moves/slot_moves.h"
+#include "node/cluster/orders/guarded_orders.h"
 #include "node/cluster/ownership/slot_ownership.h"
 #include "node/cluster/recovery/recovery.h"
 #include "node/cluster/roles/roles.h"
@@ -70,6 +71,7 @@ void Dispatcher::on_event(const ClientRequest& e) {
     if (!outcome) step_->emit(Reply{e.id, std::unexpected(outcome.error())});
   };
   if (const auto allowed = check_request(e.request); !allowed) return reply_if_refused(allowed);
+  if (orders_->take(e)) return;
   std::visit(
       [&]<class Asked>(const Asked& r) {
         if constexpr (std::is_same_v<Asked, request::HandOver>) {

@@ -88,6 +88,9 @@ void ViewBuilder::build() {
   if (moves_->is_arriving()) {
     for (const Node* peer : nodes_->shard_peers(*self_)) v.shard_peers.push_back(peer->id);
   }
+  v.acknowledges_replica = in_sync_->is_required();
+  v.acknowledge_fallback = in_sync_->fallback();
+  v.sync_order = in_sync_->sync_order();
   v.member_rule = in_sync_->rule();
   v.members = in_sync_->shown_replicas();
   v.writes_paused = manual_failover_->is_paused();

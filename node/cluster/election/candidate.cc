@@ -71,9 +71,9 @@ void Election::send_request(const Collecting& attempt, const Node& to) {
   if (is_forced) m.header.message_flags |= bus::kMessageForceAck;
   if (!is_forced && !in_sync_->is_in_sync())
     m.header.own->needed_silence_s = static_cast<uint32_t>(needed_silence().count());
-  // If the voters must check the age of this replica's data, skip a node whose release cannot do that.
-  if (m.header.own->needed_silence_s != 0 && !to.version.knows_healing()) return;
-  if (attempt.standing != bus::Standing() && to.version.knows_claims()) {
+  // Only a Guccho voter can check the age of this replica's data.
+  if (m.header.own->needed_silence_s != 0 && !to.is_guccho()) return;
+  if (attempt.standing != bus::Standing() && to.is_guccho()) {
     bus::ClaimBody body{.ledger = acceptor_->ledger(), .standing = attempt.standing};
     body.ledger.rosters.push_back(
         {.primary = self_->id, .epoch = ConfigEpoch(attempt.epoch.value), .members = {attempt.predecessor}});
@@ -146,7 +146,7 @@ void Election::count_votes(const Collecting& attempt) {
   slots_->take_won_epoch(ConfigEpoch(attempt.epoch.value));
   acceptor_->note_win(attempt.epoch);
   step_->count("guccho_cluster_elections_won_total");
-  roles_->take_over("Failover election won: this node is the primary now.");
+  roles_->take_over("Failover election won: this node is the primary now.", Mandate::kElection);
 }
 
 void Election::on_vote(const Node& voter, const bus::Message& m) {

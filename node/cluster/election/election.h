@@ -10,6 +10,7 @@
 #pragma once
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -53,6 +54,8 @@ class Election : Context {
 
   // --- the voter (voter.cc) ---
   void on_vote_request(const Node& candidate, const bus::Message& m);
+  // Judges the requests again whose primary's lease has ended since. The candidate's next request would come later.
+  void review_early_requests();
 
  private:
   // The reasons why a replica is not elected. describe() has their texts. All but kVoterInDoubt keep the replica from
@@ -149,6 +152,7 @@ class Election : Context {
   Instant withdrawn_until_{};
   std::optional<Obstacle> logged_obstacle_;
   PerNode<Peer> peers_;
+  std::map<NodeId, bus::Message> early_requests_;  // the last one of each candidate that came during a lease
   std::pair<NodeId, CurrentEpoch> last_refused_;
 };
 

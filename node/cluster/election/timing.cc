@@ -34,7 +34,7 @@ constexpr Millis kMaxSiblingTurn{1000};
 constexpr int kRoundTripsPerTurn = 20;
 constexpr Millis kShardTurn{100};
 constexpr uint32_t kOverlappingElections = 8;
-// The base delay before a retry, if the voters are named by a voter list and some voter runs an older release. Such a
+// The base delay before a retry, if the voters are named by a voter list and some voter runs another server. Such a
 // list can include replicas. Two listed candidates each vote for themselves, which can leave both short of a majority.
 // Only a retry ends that tie, so the delay is short.
 constexpr Millis kListRetry{500};
@@ -109,7 +109,7 @@ Millis Election::draw_delay(uint32_t rank) {
   const bool meets_redis =
       std::ranges::any_of(siblings, [](const Node* r) { return !r->is_guccho() && !r->failed(); }) ||
       std::ranges::any_of(*nodes_,
-                          [&](const Node* n) { return voters_->is_voter(*n) && n->is_redis() && !n->failed(); });
+                          [&](const Node* n) { return voters_->is_voter(*n) && n->is_other_server() && !n->failed(); });
   if (meets_redis) return kRedisDelay + step_->jitter(kRedisDelay) + time_for_sibling() * rank;
   if (std::ranges::all_of(siblings, [](const Node* r) { return r->has(kUnreachable); })) return Millis(0);
   const Millis first =
@@ -138,7 +138,7 @@ bool Election::is_outrun(const Collecting& attempt) const {
   const auto has_taken_it = [&](const Node* n) {
     return is_slot_owner(*n) && n->config_epoch.value >= attempt.epoch.value;
   };
-  const auto is_redis_voter = [&](const Node* n) { return voters_->is_voter(*n) && n->is_redis(); };
+  const auto is_redis_voter = [&](const Node* n) { return voters_->is_voter(*n) && n->is_other_server(); };
   return now() - attempt.turn.start() >= kOutrunAfter && std::ranges::any_of(*nodes_, has_taken_it) &&
          std::ranges::none_of(*nodes_, is_redis_voter);
 }
@@ -146,11 +146,10 @@ bool Election::is_outrun(const Collecting& attempt) const {
 void Election::end_failed_attempt(const Turn& turn) {
   const auto* attempt = std::get_if<Collecting>(&state_);
   const Micros age = now() - turn.start();
-  // A voter that runs Redis or an older release refuses silently, so this replica cannot count refusals to see that the
+  // A voter that runs Redis or Valkey refuses silently, so this replica cannot count refusals to see that the
   // attempt has failed. With such a voter, end the attempt once it is older than `retry`, or sooner if is_outrun().
-  if (std::ranges::any_of(*nodes_, [&](const Node* n) {
-        return n->version.lacks_healing() && voters_->is_voter(*n) && !n->failed();
-      })) {
+  if (std::ranges::any_of(
+          *nodes_, [&](const Node* n) { return n->is_other_server() && voters_->is_voter(*n) && !n->failed(); })) {
     const Millis retry = voters_->votes_by_list() ? kListRetry + time_for_sibling() * (1 + turn.rank) : 2 * deadline();
     if (age > retry || (attempt != nullptr && is_outrun(*attempt))) cancel();
     return;

@@ -5,6 +5,8 @@
 #include "node/cluster/election/election.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
+#include "node/cluster/leases/leases.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/voters/voters.h"
 
@@ -26,7 +28,8 @@ Status Election::check_request(const Node& candidate, const bus::Header& request
   if (candidate.is_primary()) return fail("it is a master node");
   if (candidate.primary == nullptr) return fail("I don't know its master");
   const Node& primary = *candidate.primary;
-  if (!primary.failed() && (request.message_flags & bus::kMessageForceAck) == 0) return fail("its master is up");
+  const bool is_forced = (request.message_flags & bus::kMessageForceAck) != 0;
+  if (!primary.failed() && !is_forced) return fail("its master is up");
   if (request.own && !voters_->may_elect_for(primary, request.own->electorate_tag))
     return fail("its master counts by another voter list");
   if (request.own &&
@@ -58,7 +61,7 @@ void Election::refuse_vote(const Node& candidate, const bus::Header& request, co
   log_refusal(candidate, request, why);
   const bool is_taken =
       request.current_epoch < acceptor_->current_epoch() || request.current_epoch <= acceptor_->last_vote();
-  if (is_taken && candidate.version.knows_healing()) {
+  if (is_taken && candidate.is_guccho()) {
     links_->send_claim(candidate, bus::ClaimBody::Step::kEpochTaken,
                        {.epoch = ConfigEpoch(request.current_epoch.value)});
   } else if (candidate.primary != nullptr && (candidate.primary->config_epoch > request.config_epoch ||
@@ -70,7 +73,7 @@ void Election::refuse_vote(const Node& candidate, const bus::Header& request, co
 void Election::send_vote(const Node& candidate) {
   bus::Message m{links_->make_header(bus::MessageType::kFailoverAuthAck, &candidate), bus::EmptyBody()};
   m.header.current_epoch = acceptor_->last_vote();
-  if (candidate.version.knows_claims())
+  if (candidate.is_guccho())
     m.body = bus::ClaimBody{.ledger = acceptor_->ledger(), .witness = copy_->witness_for(candidate)};
   links_->send_message(candidate, std::move(m));
 }
@@ -90,6 +93,12 @@ void Election::on_vote_request(const Node& candidate, const bus::Message& m) {
   if (acceptor_->has_voted_for(candidate.id, request.current_epoch) && files_->can_save()) return send_vote(candidate);
   if (const Status allowed = check_request(candidate, request); !allowed)
     return refuse_vote(candidate, request, standing, allowed.error().text);
+  if ((request.message_flags & bus::kMessageForceAck) == 0 && leases_->time_left_for(*candidate.primary) > Micros(0)) {
+    early_requests_.insert_or_assign(candidate.id, m);
+    return;
+  }
+  if (!standing.accepts_loss && !in_sync_->knows_set_of(*candidate.primary))
+    return log_refusal(candidate, request, "this node has lost its state, and does not know the in-sync replicas");
   if (const auto objection = acceptor_->agree(Proposal::of_vote(candidate, request, standing)))
     return refuse_vote(candidate, request, standing, objection->text);
   peers_[*candidate.primary].voted_at = now();
@@ -98,6 +107,20 @@ void Election::on_vote_request(const Node& candidate, const bus::Message& m) {
       fmt::format("Failover auth granted to {} for epoch {}", candidate.id.view(), acceptor_->current_epoch().value));
   step_->count("guccho_cluster_votes_total");
   send_vote(candidate);
+}
+
+void Election::review_early_requests() {
+  for (auto each = early_requests_.begin(); each != early_requests_.end();) {
+    const Node* candidate = nodes_->find(each->first);
+    const bool may_win = candidate != nullptr && candidate->primary != nullptr && candidate->primary->failed();
+    if (const Micros left = may_win ? leases_->time_left_for(*candidate->primary) : Micros(0); left > Micros(0)) {
+      step_->wake_at(now() + left);
+      ++each;
+      continue;
+    }
+    const auto request = early_requests_.extract(each++);
+    if (may_win) on_vote_request(*candidate, request.mapped());
+  }
 }
 
 }  // namespace guccho::cluster

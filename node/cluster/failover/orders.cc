@@ -24,8 +24,10 @@ OrRefusal<void> ManualFailover::check_order(const request::Failover& r) const {
     return refuse(kPrimaryUnreachable, "ERR Master is down or failed, please use CLUSTER FAILOVER FORCE");
   }
   if (!copy_->is_loaded()) return refuse(kLoading, "LOADING Redis is loading the dataset in memory");
-  if (is_planned || r.accepts_loss) return {};
-  return in_sync_->check_order("A forced failover", "Add ACCEPT-LOSS to force it all the same");
+  if (is_planned || r.accepts_loss || !in_sync_->is_left_out()) return {};
+  return refuse(kMayLoseWrites,
+                "ERR NoMember: this replica is not in sync, and may lack acknowledged writes. Add ACCEPT-LOSS to "
+                "force the failover all the same");
 }
 
 Answer ManualFailover::handle(const request::Failover& r) {
@@ -40,7 +42,7 @@ Answer ManualFailover::handle(const request::Failover& r) {
     case Mode::kTakeover:
       step_->log(LogLevel::kWarning, "Manual failover (takeover): taking the slots without a vote.");
       slots_->bump_epoch();
-      roles_->take_over("Manual failover (takeover): this node is the primary now.");
+      roles_->take_over("Manual failover (takeover): this node is the primary now.", Mandate::kOrder);
       break;
     case Mode::kForce:
       step_->log(LogLevel::kWarning, "Forced failover: not waiting for the primary.");
@@ -48,7 +50,7 @@ Answer ManualFailover::handle(const request::Failover& r) {
       break;
     case Mode::kDefault:
       step_->log(LogLevel::kWarning, "Manual failover: asking the primary to pause its writes.");
-      links_->send_message(*self_->primary, bus::MessageType::kManualFailoverStart, bus::EmptyBody());
+      ask_for_pause();
       break;
   }
   return "OK";
@@ -58,6 +60,17 @@ void ManualFailover::on_primary_shutdown() {
   if (config_.replica_no_failover || !files_->can_save()) return;
   step_->notice("The primary has shut down and chose this replica to take over.");
   (void)handle(request::Failover{.mode = request::Failover::Mode::kForce});
+}
+
+// With two voters, a primary drops its replica alone. So only the primary knows whether this replica is still in sync,
+// and tells that by its vote. It can vote long before it has loaded its data.
+void ManualFailover::on_primary_restart() {
+  const bool is_of_pair = voters_->is_small_list() && self_->primary->owns_slots();
+  if (!is_of_pair || !in_sync_->is_in_sync() || config_.replica_no_failover || copy_->fitness().stopping) return;
+  if (!files_->can_save() || !copy_->is_loaded() || copy_->replication().diverged || copy_->is_outdated()) return;
+  step_->notice("The primary has restarted. This in-sync replica asks for its vote.");
+  election_->cancel();
+  begin(Standing{});
 }
 
 void ManualFailover::on_takeover_request(bool accepts_loss) {
@@ -105,7 +118,7 @@ Answer ManualFailover::handle(const request::TakeoverOnProof& r) {
   step_->log(LogLevel::kWarning,
              fmt::format("Taking over from {}: a supervisor has proof of its death.", r.node.view()));
   slots_->bump_epoch();
-  roles_->take_over("Takeover on proof of death: this node is the primary now.");
+  roles_->take_over("Takeover on proof of death: this node is the primary now.", Mandate::kOrder);
   if (is_by_vote && voters_->votes_by_list()) voters_->drop_voters(r.ended_voters);
   return "OK";
 }

@@ -5,6 +5,7 @@
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/invariant.h"
+#include "node/cluster/leases/leases.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/voters/voters.h"
 
@@ -73,6 +74,7 @@ void FailureDetector::suspect(const Node& peer, std::string_view why) {
 // Called on direct evidence that the peer is dead, such as a refused connection. Suspects a Guccho peer at once. Skips
 // a peer that has not answered since this process started, because that peer may still be starting.
 void FailureDetector::on_evidence_of_death(const Node& peer, std::string_view evidence) {
+  leases_->on_evidence_of_death(peer);
   if (peer.is_guccho() && has_answered(peer) && !peer.in_handshake()) suspect(peer, evidence);
 }
 

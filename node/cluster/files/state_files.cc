@@ -8,6 +8,7 @@
 #include "node/cluster/acceptor/acceptor.h"
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/election/election.h"
+#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/invariant.h"
 #include "node/cluster/leftovers/leftovers.h"
 #include "node/cluster/moves/slot_moves.h"
@@ -142,6 +143,7 @@ void StateFiles::write_state_file() {
   leftovers_->store(state);
   voters_->store(state);
   acceptor_->store(state);
+  in_sync_->store(state);
   step_->fx.persist.add({.kind = PersistFile::Kind::kOwn, .text = print_own_file(state)});
 }
 

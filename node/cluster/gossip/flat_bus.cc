@@ -95,15 +95,15 @@ uint64_t Gossip::hash_of_own_facts() const {
 // Each digest is a sum of per-node hashes, so two peers get the same digest even if they order the nodes differently.
 void Gossip::update_digests() {
   digests_ = {.state = voters_->list_digest() + static_cast<uint32_t>(voters_->list().version)};
-  bool has_older = false;
+  bool has_other_server = false;
   for (const Node* n : *nodes_) {
     if (n->in_handshake()) continue;
     digests_.members += static_cast<uint32_t>(Digest(*n).value());
     digests_.state +=
         static_cast<uint32_t>(digest_of_state(*n, n == self_ ? copy_->replication().offset : n->offset).value());
-    has_older |= n->version.lacks_healing();
+    has_other_server |= n->is_other_server();
   }
-  const bool was_flat = std::exchange(is_flat_, !has_older && nodes_->size() > config_.most_meshed_nodes);
+  const bool was_flat = std::exchange(is_flat_, !has_other_server && nodes_->size() > config_.most_meshed_nodes);
   // A change of the voters or of the shards may change whom this node must watch.
   if (was_flat && (!is_flat_ || step_->changes.urgency() > Urgency::kRefresh)) nodes_->touch_all();
 }

@@ -1,8 +1,10 @@
 // What a heartbeat says about this node, and when one is sent.
 #include "node/cluster/availability/availability.h"
 #include "node/cluster/copy/local_copy.h"
+#include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
+#include "node/cluster/leases/leases.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/membership/membership.h"
 #include "node/cluster/voters/voters.h"
@@ -24,12 +26,13 @@ bus::Extensions Gossip::extensions_for(const Node* to) const {
   bus::Extensions x;
   if (to == nullptr) return x;
   const Announce& a = config_.announce;
+  const bool is_valkey = to->version.server == PeerVersion::Server::kValkey;
   // `takes_extensions` is not saved, so it is false after this node restarts, until `to` sends a message. But the host
   // name of `to` is saved in nodes.conf. A host name is announced in an extension, so a known host name also shows that
   // `to` understands extensions.
   if ((to->takes_extensions || to->is_guccho() || !to->hostname.empty()) && !a.hostname.empty())
     x.hostname = a.hostname;
-  if (to->takes_shard_id || to->is_guccho() || to->version.is_valkey()) {
+  if (to->takes_shard_id || to->is_guccho() || is_valkey) {
     if (!copy_->has_made_up_shard_id()) x.shard_id = self_->shard_id;
     for (const auto& [id, until] : membership_->bans()) {
       if (until <= now() || id == to->id) continue;
@@ -37,26 +40,32 @@ bus::Extensions Gossip::extensions_for(const Node* to) const {
           {id, static_cast<uint64_t>(std::chrono::ceil<std::chrono::seconds>(until - now()).count())});
     }
   }
-  if (!to->is_guccho() && !to->version.is_valkey()) return x;
+  if (!to->is_guccho() && !is_valkey) return x;
   if (!a.zone.empty()) x.zone = a.zone;
   if (self_->client != bus::ClientAddress())
     (to->is_guccho() ? x.client_address : x.valkey_client_address) = self_->client;
   if (!to->is_guccho()) return x;
   if (copy_->is_loaded()) x.generation = copy_->generation_info();
-  if (x.generation && !to->version.knows_claims()) x.generation->boot = 0;
-  if (voters_->list().version != 0 && can_read(*to, voters_->list())) x.voters = voters_->list();
+  if (x.generation && to == self_->primary) x.generation->kernel = config_.kernel;
+  if (voters_->list().version != 0) x.voters = voters_->list();
   if (self_->placement != bus::Placement()) x.placement = self_->placement;
-  if (to->version.knows_healing()) x.digests = digests_;
-  if (to->version.knows_histories()) x.history = copy_->history_info_for(*to);
+  x.digests = digests_;
+  x.history = copy_->history_info_for(*to);
   return x;
 }
 
 void Gossip::send_heartbeat(LinkId link, bus::MessageType type, const Node* to, bus::PingBody body) {
   bus::Message m{links_->make_header(type, to), std::move(body)};
   m.header.message_flags |= bus::kMessageExtensions;  // The flag says that this node can read extensions.
+  if (to != nullptr && to->is_guccho() && m.header.own) {
+    if (type == bus::MessageType::kPing) m.header.own->lease_time = leases_->clock();
+    // A PONG on a link that the peer has opened answers a PING.
+    if (type == bus::MessageType::kPong && link != links_->link_of(*to)) m.header.own->lease_time = leases_->grant(*to);
+  }
   links_->send_message(link, std::move(m));
   if (to == nullptr || link != links_->link_of(*to) || type == bus::MessageType::kPong) return;
   availability_->note_ping(*to);
+  manual_failover_->note_ping(*to);
   if (type == bus::MessageType::kPing) failures_->note_ping(*to);
 }
 

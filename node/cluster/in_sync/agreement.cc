@@ -1,13 +1,14 @@
 // A primary asks the voters to store its in-sync set, and a voter answers.
 //
-// A replica must never be both dropped from the set and elected. Each decision needs a majority, so some voter is asked
-// for both, and that voter agrees only to the request that comes first:
+// A replica must never be both dropped from the set and elected. An election needs a majority, and a set
+// needs a voter of each majority. So some voter is asked for both, and agrees only to the request that comes first:
 // - If the set without the replica comes first, the voter refuses to vote for the replica.
 // - If the vote comes first, the voter refuses to confirm that set until it learns how the election ended.
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/links/links.h"
+#include "node/cluster/recovery/recovery.h"
 #include "node/cluster/voters/voters.h"
 
 namespace guccho::cluster {
@@ -51,13 +52,17 @@ bool InSyncReplicas::confirm(const Node& primary, const InSyncSet& set) {
   return files_->can_save() && !acceptor_->agree(Proposal::of_in_sync_set(primary, set));
 }
 
-// Sends this primary's newest set to the voters until a majority has stored it. The replicas get the set too, so that
+// Sends this primary's newest set to the voters until it is stored. The replicas get the set too, so that
 // each one knows whether it is allowed to stand for election.
 void InSyncReplicas::pursue() {
   const InSyncSet* set = acceptor_->in_sync_sets().of(self_->id);
   if (set == nullptr || !files_->can_save()) return;
   Round& round = round_for(*set);
-  is_round_won_ = is_round_won_ || round.is_won(confirm(*self_, *set));
+  // A primary without its state uses the round to learn its newest set. Half of the voters may have stored that set,
+  // and the other half would not know of it.
+  const bool learns = has_lost_sets_ && recovery_->is_awaiting_takeover();
+  if (!is_round_won_)
+    is_round_won_ = learns ? round.is_won(confirm(*self_, *set)) : round.meets_every_majority(confirm(*self_, *set));
   if (!is_round_won_ && self_->owns_slots()) step_->wake_at(std::max(round.ask_at(), now() + Millis(10)));
   if (now() < round.ask_at()) return;
   round.ask_again_at(now() + failures_->repeat_period(kAskForSetAgain));

@@ -30,6 +30,14 @@ const InSyncSet* InSyncReplicas::own_set() const {
   return acceptor_->in_sync_sets().binding(self_->id);
 }
 
+std::vector<NodeId> InSyncReplicas::electable_replicas() const {
+  std::vector<NodeId> replicas;
+  for (const Awaited& a : primary_.awaited) {
+    if (a.was_listed) replicas.push_back(a.entry.node);
+  }
+  return replicas;
+}
+
 bool InSyncReplicas::waits_for_voters() const {
   return rule_.closed || !std::ranges::all_of(primary_.awaited, &Awaited::keeps_up);
 }
@@ -61,11 +69,15 @@ void InSyncReplicas::admit_replicas() {
   }
 }
 
+Millis InSyncReplicas::patience() const {
+  return std::min(config_.node_timeout, config_.longest_reply_wait / 2);
+}
+
 // Updates `replica.keeps_up`. A replica keeps up if all of these hold:
 // - It is a known node.
 // - It is linked, and its boot ID is unchanged.
-// - It has made progress within the node timeout. Having the whole log counts as progress.
-// The timeout restarts if this primary was suspended.
+// - It has made progress within the node timeout, and within half of the time that a reply may wait. Having the whole
+// log counts as progress. The timeout restarts if this primary was suspended.
 void InSyncReplicas::follow_progress(Awaited& replica, bool was_suspended) {
   const ReplicationStatus& status = copy_->replication();
   const auto report = std::ranges::find_if(
@@ -77,8 +89,7 @@ void InSyncReplicas::follow_progress(Awaited& replica, bool was_suspended) {
     replica.received = std::max(replica.received, report->received);
   }
   if (was_suspended && replica.keeps_up) replica.progress_at = now();
-  replica.keeps_up =
-      is_linked && nodes_->contains(replica.entry.node) && now() - replica.progress_at <= config_.node_timeout;
+  replica.keeps_up = is_linked && nodes_->contains(replica.entry.node) && now() - replica.progress_at <= patience();
 }
 
 bool InSyncReplicas::keep_gathering(const Entries& entries) {
@@ -106,7 +117,7 @@ bool InSyncReplicas::check_own_port() {
   if (primary_.port_check_until) return now() >= *primary_.port_check_until;
   bool has_asked = false;
   for (const Node* n : *nodes_) {
-    if (n == self_ || !links_->is_reachable(*n) || !n->version.knows_health_notes()) continue;
+    if (n == self_ || !links_->is_reachable(*n) || !n->is_guccho()) continue;
     if (n->primary == self_) links_->send_note(*n, {HealthNote::Kind::kPortFails, self_->id});
     if (!voters_->is_judge(*n)) continue;
     links_->send_note(*n, {HealthNote::Kind::kProbePorts, self_->id});
@@ -118,7 +129,7 @@ bool InSyncReplicas::check_own_port() {
   return !has_asked;
 }
 
-// Returns true if a majority of the voters has recently sent a message to this node's bus port. Dropping a running
+// Returns true if a voter of each majority has recently sent a message to this node's bus port. Dropping a running
 // replica waits for that.
 //
 // Suppose that the bus port is closed, but this node can still send. The voters would store the set without the
@@ -126,10 +137,13 @@ bool InSyncReplicas::check_own_port() {
 // acknowledge no write either. The shard would be stuck.
 bool InSyncReplicas::check_voters_get_through() {
   Tally heard = voters_->tally();
+  Tally steady = voters_->tally();
   for (const Node* n : *nodes_) {
-    if (n == self_ || now() - failures_->heard_inbound_at(*n) < config_.node_timeout / 2) heard.add(*n);
+    if (n != self_ && now() - failures_->heard_inbound_at(*n) >= config_.node_timeout / 2) continue;
+    heard.add(*n);
+    if (voters_->is_steady_voter(*n)) steady.add(*n);
   }
-  if (heard.is_majority()) return true;
+  if (voters_->meets_every_majority(heard, steady)) return true;
   // Query the voters, so that each has a reason to send a message to the bus port.
   if (now() < primary_.query_at) return false;
   primary_.query_at = now() + failures_->repeat_period(kMarkPeriod);
@@ -150,17 +164,18 @@ void InSyncReplicas::update_set() {
   if (!drops) primary_.port_check_until.reset();
   if (last != nullptr && last->members == entries) return;
   if (!files_->can_save() || (is_first && keep_gathering(entries))) return;
-  // Propose a set only while a majority of the voters is reachable. Suppose that this node is cut off with a minority,
-  // and drops a healthy replica on the far side. No reply is released, since that takes a majority. But the voters of
+  // Propose a set only while enough voters are reachable. Suppose that this node is cut off with a minority,
+  // and drops a healthy replica on the far side. No reply is released, since that takes more voters. But the voters of
   // the minority store the set, and would later refuse to vote for a replica that has every acknowledged write.
-  if (availability_->is_confirming_presence() || !voters_->reaches_quorum()) return;
+  if (availability_->is_confirming_presence() || !voters_->reaches_every_majority()) return;
   if (drops && !(check_own_port() && check_voters_get_through())) return;
+  if (!outlasts_power_cut(entries)) return;
   for (Awaited& a : primary_.awaited) a.was_listed |= lists(entries, a.entry);
   if (is_first) primary_.phase = Phase::kProposed;
   propose(true, std::move(entries));
 }
 
-// Stops waiting for a replica that has fallen behind, once a majority has stored a set without that replica. A replica
+// Stops waiting for a replica that has fallen behind, once a set without that replica is stored. A replica
 // that no set has ever listed cannot be elected, so this primary stops waiting for it at once.
 void InSyncReplicas::take_confirmation() {
   const bool is_stored = primary_.phase != Phase::kGathering && is_confirmed();
@@ -183,9 +198,10 @@ void InSyncReplicas::take_confirmation() {
 }
 
 void InSyncReplicas::lead() {
-  const bool was_suspended = now() - std::exchange(primary_.reviewed_at, now()) > config_.node_timeout / 2;
+  const bool was_suspended = now() - std::exchange(primary_.reviewed_at, now()) > patience() / 2;
   admit_replicas();
   for (Awaited& a : primary_.awaited) follow_progress(a, was_suspended);
+  review_sync_order();
   update_set();
   if (primary_.phase != Phase::kGathering) pursue();
   take_confirmation();
@@ -214,8 +230,8 @@ void InSyncReplicas::publish_rule() {
 void InSyncReplicas::review() {
   const bool is_loaded_primary = self_->is_primary() && copy_->is_loaded();
   const bool serves = is_loaded_primary && !recovery_->is_awaiting_takeover() && !recovery_->is_asking_replicas();
-  const bool is_on = serves && config_.acknowledge_replica && !membership_->is_lone();
-  if (!is_on && !rule_.active && acceptor_->in_sync_sets().all().empty()) return;
+  const bool is_on = serves && is_required() && !membership_->is_lone();
+  if (!is_on && !rule_.active && acceptor_->in_sync_sets().all().empty()) return review_sync_order();
   if (is_on != rule_.active) {
     primary_ = {.phase = is_on ? Phase::kGathering : Phase::kOff, .serves_since = now(), .reviewed_at = now()};
     restart_round();
@@ -227,13 +243,14 @@ void InSyncReplicas::review() {
     if (serves && files_->can_save() && own_set() != nullptr) propose(false, {});
     pursue();
   }
+  review_sync_order();
   publish_rule();
 }
 
 void InSyncReplicas::check() const {
   const MemberRule& published = step_->view->member_rule;
   require(!published.active || published.closed || primary_.phase == Phase::kOpen || !self_->owns_slots(),
-          "a primary acknowledges nothing before a majority has its in-sync set");
+          "a primary acknowledges nothing before the voters have its in-sync set");
 }
 
 }  // namespace guccho::cluster

@@ -1,7 +1,5 @@
 // A replica is in sync if the primary's in-sync set lists the replica's node ID and current boot ID. The boot ID is a
 // random number that changes whenever the replica loses data.
-#include <fmt/core.h>
-
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
@@ -37,7 +35,7 @@ InSyncSet::Entry InSyncReplicas::entry_of_primary() const {
 void InSyncReplicas::ask_for_missed_set() {
   const Node* primary = self_->primary;
   if (primary == nullptr || !primary->failed() || is_in_sync()) return;
-  if (!config_.acknowledge_replica && acceptor_->in_sync_sets().of(primary->id) == nullptr) return;
+  if (!is_required() && acceptor_->in_sync_sets().of(primary->id) == nullptr) return;
   for (const Node* n : *nodes_) {
     if (voters_->is_voter(*n)) links_->send_claim(*n, bus::ClaimBody::Step::kQuery);
   }
@@ -52,14 +50,6 @@ std::optional<std::vector<NodeId>> InSyncReplicas::shown_replicas() const {
     if (member.node != self_->id || is_in_sync()) replicas.push_back(member.node);
   }
   return replicas;
-}
-
-OrRefusal<void> InSyncReplicas::check_order(std::string_view order, std::string_view way_out) const {
-  if (!config_.acknowledge_replica && acceptor_->in_sync_sets().binding(primary_or_self(*self_).id) == nullptr)
-    return {};
-  return refuse(
-      Refusal::Kind::kMayLoseWrites,
-      fmt::format("ERR {} could lose acknowledged writes, and 'acknowledge replica' is set. {}", order, way_out));
 }
 
 }  // namespace guccho::cluster

@@ -8,7 +8,6 @@
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/invariant.h"
 #include "node/cluster/links/links.h"
-#include "node/cluster/membership/membership.h"
 #include "node/timelines/comparison.h"
 
 namespace guccho::cluster {
@@ -34,7 +33,7 @@ void Incarnations::reject(const Node& sender, const MessageReceived& e) {
   // The accepted process may have ended. Ping it, so that still_answers() can find out.
   if (!failures_->awaited_since(sender)) gossip_->send_ping(sender);
   const bool wants_answer = h.type == bus::MessageType::kPing || h.type == bus::MessageType::kMeet;
-  if (!wants_answer || !sender_version(h).knows_histories()) return;
+  if (!wants_answer || !sender_version(h).is_guccho()) return;
   bus::Message rejection{links_->make_header(bus::MessageType::kPong, nullptr), bus::PingBody()};
   rejection.header.own->rejects_incarnation = true;
   links_->send_message(e.link, std::move(rejection));
@@ -66,7 +65,6 @@ bool Incarnations::admits_process(const Node& sender, const MessageReceived& e) 
   Peer& peer = peers_[sender];
   if (h.own && h.own->rejects_incarnation) {
     failures_->note_heard(sender);
-    membership_->note_spoken(sender);
     peer.rejected_us_at = now();
     has_rejections_ = true;
     return false;

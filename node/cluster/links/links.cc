@@ -2,10 +2,12 @@
 #include "node/cluster/links/links.h"
 
 #include "node/cluster/availability/availability.h"
+#include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/gossip/gossip.h"
 #include "node/cluster/incarnations/incarnations.h"
 #include "node/cluster/invariant.h"
+#include "node/cluster/leases/leases.h"
 #include "node/cluster/membership/membership.h"
 
 namespace guccho::cluster {
@@ -91,6 +93,8 @@ void Links::on_event(const LinkEstablished& e) {
   peer.since = now();
   incarnations_->on_link_open(*node);
   availability_->on_link_open(*node);
+  leases_->on_link_open(*node);
+  manual_failover_->on_link_open(*node);
   nodes_->touch(*node);
   step_->changed(Urgency::kRefresh);
   membership_->greet(*node);

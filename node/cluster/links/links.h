@@ -59,7 +59,7 @@ class Links : Context {
   void send_message(const Node& to, bus::Message message);
   void send_message(const Node& to, bus::MessageType type, bus::Body body);
   void broadcast(bus::MessageType type, const bus::Body& body);
-  // These three send nothing if the receiver's version is too old for the message. send_claim() also attaches the slot
+  // These three send nothing unless the receiver is known to run Guccho. send_claim() also attaches the slot
   // owners, claims and votes that this node knows (Acceptor::ledger()).
   void send_claim(const Node& to, bus::ClaimBody::Step step, const bus::Claim& claim = {});
   void send_note(const Node& to, const HealthNote& note);

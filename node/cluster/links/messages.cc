@@ -50,15 +50,7 @@ bus::Header Links::make_header(bus::MessageType type, const Node* to) const {
                 .cluster_ok = availability_->is_serving(),
                 .own = make_own_header(to)};
   if (&primary != self_) h.primary = primary.id;
-  // Suppose that this node sends a heartbeat while it waits for votes, and then wins. The heartbeat still calls this
-  // node a replica. If `to` hears of the win first and reads the heartbeat afterwards, `to` must see that the heartbeat
-  // is outdated, or it would take this node's new slots away. Newer releases see that from the `stands` flag. Release
-  // 0.1.0 looks only at the epoch, so it gets an epoch below the election's.
-  const bool is_heartbeat = type == bus::MessageType::kPing || type == bus::MessageType::kPong;
-  if (election_->awaits_votes() && is_heartbeat && to != nullptr && to->is_guccho() && to->version.lacks_claims()) {
-    h.current_epoch = CurrentEpoch(election_->epoch().value - 1);
-  }
-  if (manual_failover_->has_final_offset()) h.message_flags |= bus::kMessagePaused;
+  if (to != nullptr && manual_failover_->is_paused_for(*to)) h.message_flags |= bus::kMessagePaused;
   return h;
 }
 
@@ -83,7 +75,7 @@ void Links::broadcast(bus::MessageType type, const bus::Body& body) {
 }
 
 void Links::send_claim(const Node& to, bus::ClaimBody::Step step, const bus::Claim& claim) {
-  if (!to.version.knows_claims() || !is_open(to) || to.in_handshake()) return;
+  if (!to.is_guccho() || !is_open(to) || to.in_handshake()) return;
   send_message(to, bus::MessageType::kClaim,
                bus::ClaimBody{.step = step, .claim = claim, .ledger = acceptor_->ledger()});
 }
@@ -93,8 +85,7 @@ void Links::send_note(const Node& to, const HealthNote& note) {
 }
 
 void Links::send_note(LinkId link, const Node& to, const HealthNote& note) {
-  if (to.version.knows_health_notes())
-    send_message(link, {make_header(bus::MessageType::kModule, &to), print_health_note(note)});
+  if (to.is_guccho()) send_message(link, {make_header(bus::MessageType::kModule, &to), print_health_note(note)});
 }
 
 std::vector<Effect> Links::signs_of_life() const {
@@ -102,13 +93,13 @@ std::vector<Effect> Links::signs_of_life() const {
       bus::Message{.header = {.type = bus::MessageType::kAlive, .sender = self_->id}});
   std::vector<Effect> signs;
   for (const Node* n : *nodes_) {
-    if (is_open(*n) && n->version.knows_healing()) signs.emplace_back(SendMessage{link_of(*n), alive});
+    if (is_open(*n) && n->is_guccho()) signs.emplace_back(SendMessage{link_of(*n), alive});
   }
   return signs;
 }
 
 void Links::offer_light_frames(const Node& node) {
-  if (node.version.knows_healing() && !std::exchange(peers_[node].has_light_frames, true))
+  if (node.is_guccho() && !std::exchange(peers_[node].has_light_frames, true))
     step_->act(UseLightFrames{link_of(node)});
 }
 

@@ -53,14 +53,14 @@ void Membership::learn_own_address(const MessageReceived& e) {
 
 void Membership::on_header(const Node& sender, const bus::Header& h) {
   Node& node = nodes_->edit(sender);
-  node.has_spoken = true;
   node.takes_extensions |= (h.message_flags & bus::kMessageExtensions) != 0;
   const PeerVersion version = sender_version(h);
   if (std::exchange(node.version, version) != version) step_->changed(Urgency::kTick);
   // `h.own` is the part of the header that only Guccho nodes send. The sender fills in the fields about voters, and
   // sets `meant`, only if it knows that this node runs Guccho too. A sender that has just restarted does not know that
   // yet, so this node keeps the values that it stored earlier. A header without `h.own` clears the stored values.
-  const bus::OwnHeader own = h.own.value_or(bus::OwnHeader());
+  bus::OwnHeader own = h.own.value_or(bus::OwnHeader());
+  own.lease_time = 0;  // It differs in each heartbeat, and is no news.
   if ((own.meant || !h.own) && std::exchange(node.own, own) != own) step_->changed(Urgency::kTick);
   if (std::exchange(node.offset, h.offset) != h.offset) step_->changed(Urgency::kRefresh);
   if (((node.flags ^ h.flags) & bus::kFlagNoFailover) != 0) {
@@ -80,7 +80,8 @@ void Membership::on_names(const Node& sender, const bus::Extensions& x) {
     // Suppose that a replica of this node's shard takes over its primary's slots. A Valkey peer compares the shard IDs
     // of the two nodes to tell such a failover from a slot move. So the first time that a Valkey peer sends its shard
     // ID, this node pings back at once to deliver its own.
-    if (!std::exchange(node.takes_shard_id, true) && node.version.is_valkey()) gossip_->send_ping(node);
+    if (!std::exchange(node.takes_shard_id, true) && node.version.server == PeerVersion::Server::kValkey)
+      gossip_->send_ping(node);
     if (std::exchange(node.shard_id, *x.shard_id) != *x.shard_id) {
       step_->changed(Urgency::kTick);
       if (!primary_or_self(node).owns_slots()) files_->save_later();

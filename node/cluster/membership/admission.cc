@@ -21,6 +21,22 @@ bool Membership::is_lone() const {
          acceptor_->current_epoch().value == 0;
 }
 
+// A member of such a release counts as silent, so the cluster treats it as it treats a member behind a partition.
+bool Membership::admits_release(const Node* sender, const bus::Header& h) {
+  if (h.type == bus::MessageType::kAlive)
+    return sender == nullptr || !peers_[*sender].is_too_old;  // It tells no release.
+  const bool is_too_old = h.own && h.own->release < kOldestPeerRelease;
+  const bool is_logged = sender != nullptr ? std::exchange(peers_[*sender].is_too_old, is_too_old)
+                                           : is_too_old && std::exchange(last_refused_, h.sender) == h.sender;
+  if (is_too_old && !is_logged) {
+    step_->log(LogLevel::kWarning,
+               fmt::format("Node {0} refused. ReleaseTooOld: it runs a release before {1}. Upgrade all nodes to {1} "
+                           "first, and then to this release.",
+                           h.sender.view(), print_release(kOldestPeerRelease)));
+  }
+  return !is_too_old;
+}
+
 // True if this node is stopping and owns no slots. A stopping slot owner still accepts a MEET: the sender might become
 // its replica, and so keep the data alive.
 bool Membership::refuses_meets() const {
@@ -39,12 +55,18 @@ bool Membership::uses_databases() const {
 }
 
 bool Membership::may_refuse() const {
-  return has_keys_alone() || uses_databases() || config_.acknowledge_replica || slots_->assigned() != 0;
+  return has_keys_alone() || uses_databases() || config_.acknowledge == Acknowledge::kReplica ||
+         slots_->assigned() != 0;
 }
 
 // Returns an error if the sender of `h` must not join this node. `after_its_meet` is true if the sender began the
 // handshake with a MEET, this node then sent a PING, and `h` is the header of the sender's answer to that PING.
 Status Membership::check_joiner(const bus::Header& h, bool after_its_meet) const {
+  if (config_.stays_lone && is_lone()) {
+    return fail(
+        "ClusterDisabled: this node is a plain server. To let it join, send it CONFIG SET cluster-enabled yes, and "
+        "repeat the MEET");
+  }
   const bool has_other_shard = h.primary ? *h.primary != self_->id : h.slots != nullptr && !h.slots->empty();
   const bool knows_owners = h.cluster_ok || h.primary || (h.own && h.own->has_data);
   // A sender that knows the owner of any slot counts as having data, since its cluster may hold keys. There is an
@@ -59,13 +81,11 @@ Status Membership::check_joiner(const bus::Header& h, bool after_its_meet) const
     return fail(
         "BothHoldData: this node holds keys, and the other one holds keys or knows owners of slots. Empty one of them");
   }
-  if (sender_version(h).is_older() && uses_databases()) {
-    return fail("DatabasesUnknown: other databases than 0 hold keys, and it is not Guccho or is an earlier version");
+  if (sender_version(h).is_other_server() && uses_databases()) {
+    return fail("DatabasesUnknown: other databases than 0 hold keys, and it is not Guccho");
   }
-  if (config_.acknowledge_replica && sender_version(h).lacks_claims()) {
-    return fail(
-        "AcknowledgeUnknown: 'acknowledge replica' is set, and it is not Guccho or is an earlier version. Upgrade it, "
-        "or set 'acknowledge primary'");
+  if (config_.acknowledge == Acknowledge::kReplica && sender_version(h).is_other_server()) {
+    return fail("AcknowledgeUnknown: 'acknowledge replica' is set, and it is not Guccho. Set 'acknowledge auto'");
   }
   return {};
 }

@@ -97,10 +97,9 @@ bool Membership::on_handshake_answer(const Node& node, const MessageReceived& e)
   take_slots_for_keys();  // Repeat the call from begin_handshake(): the data may still have been loading then.
   if (handshake.opening == Handshake::Opening::kAskWhoAnswers && node.has(bus::kFlagMeet)) {
     handshake.opening = Handshake::Opening::kIdentified;
-    // A peer on a recent release checks for a rival cluster (see admission.cc) when it gets this node's MEET. A peer
-    // that fails knows_histories() lacks that check and would accept the MEET. So this node makes the check for such a
-    // peer, before it sends the MEET.
-    if (!sender_version(h).knows_histories() && is_from_rival_cluster(*e.message)) return give_up();
+    // A Guccho peer checks for a rival cluster (see admission.cc) when it gets this node's MEET. Another server would
+    // accept the MEET. So this node makes the check for such a peer, before it sends the MEET.
+    if (sender_version(h).is_other_server() && is_from_rival_cluster(*e.message)) return give_up();
     handshake.is_disputed = known == nullptr && disputes_slots(h) && !has_node_in_common(*e.message);
     gossip_->send_heartbeat(node, bus::MessageType::kMeet);
     return false;
@@ -117,7 +116,8 @@ bool Membership::on_handshake_answer(const Node& node, const MessageReceived& e)
 
 void Membership::complete_handshake(const Node& node, const bus::Header& h) {
   // Save the first peer at once. If this node restarted with no saved peer, it would treat all members as strangers.
-  if (!nodes_->has_peers()) files_->save_now();
+  // The same goes for a peer that an administrator has introduced, since no other member may know it yet.
+  if (!nodes_->has_peers() || node.has(bus::kFlagMeet)) files_->save_now();
   nodes_->rename(node, h.sender);
   const auto role = static_cast<uint16_t>(h.flags & (bus::kFlagPrimary | bus::kFlagReplica));
   nodes_->change_flags(node, bus::kFlagHandshake | bus::kFlagMeet, role != 0 ? role : uint16_t{bus::kFlagPrimary});

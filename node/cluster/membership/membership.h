@@ -2,7 +2,7 @@
 //
 // States:    a peer known from gossip or nodes.conf is Introduced. A peer that this node meets goes through
 //            Handshake -> Met -> Mutual. Without `cluster-enabled yes`, a node that has never had a peer is *lone*:
-//            it serves all slots and owns none.
+//            it serves all slots and owns none. It accepts a MEET only after that directive is set at run time.
 // Messages:  MEET, and the PING and PONG of a handshake. Heartbeats name further nodes, and the forgotten nodes.
 // Saved:     nodes.conf lists the members and their addresses.
 // Waits:     a handshake expires after the node timeout (at least 1 s). A forgotten node is banned for 60 s.
@@ -52,13 +52,14 @@ class Membership : Context {
   Instant next_visit(const Node& node) const;
 
   // --- who may join (admission.cc) ---
+  // Returns false if all protocols must ignore the message. `sender` is null for a node that is no member.
+  bool admits_release(const Node* sender, const bus::Header& h);
   bool refuses_meets() const;
   void on_strangers_ping(const bus::Header& h);
   void review();
 
   // --- what nodes say about themselves and about others (addresses.cc) ---
   void announce_self();
-  void note_spoken(const Node& sender) { nodes_->edit(sender).has_spoken = true; }
   void on_header(const Node& sender, const bus::Header& h);
   void on_names(const Node& sender, const bus::Extensions& x);
   void on_history(const Node& sender, const bus::HistoryInfo& info);
@@ -100,6 +101,7 @@ class Membership : Context {
     std::variant<Introduced, Handshake, Met, Mutual> state;
     std::optional<Instant> met_at;
     Instant forgot_us_until{};  // the end of the peer's ban on this node; cleared by a PING from the peer
+    bool is_too_old = false;    // its last message came from a release before kOldestPeerRelease
   };
 
   Millis handshake_timeout() const { return std::max(config_.node_timeout, Millis(1000)); }

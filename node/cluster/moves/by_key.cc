@@ -5,7 +5,6 @@
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
-#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/leftovers/leftovers.h"
 #include "node/cluster/moves/slot_moves.h"
 #include "node/cluster/ownership/slot_ownership.h"
@@ -48,8 +47,6 @@ Answer SlotMoves::publish_open_slots() {
 }
 
 Answer SlotMoves::handle(const request::SetSlotMigrating& r) {
-  if (const auto allowed = in_sync_->check_order("A move key by key", "Use CLUSTER MIGRATESLOTS"); !allowed)
-    return std::unexpected(allowed.error());
   if (self_->is_primary() && slots_->owner(r.slot) != self_)
     return refuse(Refusal::Kind::kWrongOwner, fmt::format("ERR I'm not the owner of hash slot {}", r.slot.value));
   const auto target = setslot_peer(r.slot, r.to, "I don't know about node");
@@ -60,8 +57,6 @@ Answer SlotMoves::handle(const request::SetSlotMigrating& r) {
 }
 
 Answer SlotMoves::handle(const request::SetSlotImporting& r) {
-  if (const auto allowed = in_sync_->check_order("A move key by key", "Use CLUSTER MIGRATESLOTS"); !allowed)
-    return std::unexpected(allowed.error());
   if (self_->is_primary() && slots_->owner(r.slot) == self_)
     return refuse(Refusal::Kind::kWrongOwner, fmt::format("ERR I'm already the owner of hash slot {}", r.slot.value));
   const auto source = setslot_peer(r.slot, r.from, "I don't know about node");

@@ -63,7 +63,7 @@ void SlotMoves::announce(const Round& round) {
   ledger.votes.insert(ledger.votes.end(), round.told().votes.begin(), round.told().votes.end());
   if (claim.to == self_->id) acceptor_->inherit_promises(ledger);
   for (const Node* n : *nodes_) {
-    if (n != self_ && n->version.knows_claims())
+    if (n != self_ && n->is_guccho())
       links_->send_message(*n, bus::MessageType::kClaim, bus::ClaimBody{.claim = claim, .ledger = ledger});
   }
 }

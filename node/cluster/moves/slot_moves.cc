@@ -141,7 +141,7 @@ bool SlotMoves::on_shard_lost_slots(const Node& claimant, const SlotSet& lost, b
   moved &= lost;
   if (&primary == self_) {
     leftovers_->note_ended_move(moved);
-  } else if (primary.version.knows_claims()) {
+  } else if (primary.is_guccho()) {
     // This replica must remember the lost slots itself. If the primary goes down before it has dropped their keys, this
     // replica may take over and must then drop them.
     of_primary_.useless |= moved;

@@ -101,10 +101,11 @@ class SlotMoves : Context {
   Answer handle(const request::SetSlotImporting& r);
   Answer handle(const request::SetSlotStable& r);
   Answer handle(const request::SetSlotNode& r);
+  bool imports_by_key(Slot slot) const { return open_.importing.contains(slot.value); }
   void on_slots_added(const SlotSet& slots);
   void on_slots_removed(const SlotSet& slots);
 
-  // --- moves without a vote, when a node is too old to support claims (unconfirmed.cc) ---
+  // --- moves without a vote, when a node runs another server (unconfirmed.cc) ---
   Answer handle(const request::ReceiveSlots& r);
   Answer handle(const request::ClaimReceived& r);
   Answer handle(const request::GiveSlots& r);

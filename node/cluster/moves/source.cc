@@ -24,7 +24,7 @@ constexpr const char* kEarlierMove = "TRYAGAIN An earlier move of slots is not d
 
 bool SlotMoves::can_confirm(const Node& from, const Node& to) const {
   return std::ranges::none_of(*nodes_, [&](const Node* n) {
-    return n->version.lacks_claims() && (voters_->is_voter(*n) || n == &to || n->primary == &from || n->primary == &to);
+    return n->is_other_server() && (voters_->is_voter(*n) || n == &to || n->primary == &from || n->primary == &to);
   });
 }
 

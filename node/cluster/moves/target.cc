@@ -178,7 +178,9 @@ const Node* SlotMoves::later_owner(Slot slot) const {
 void SlotMoves::review_arrival() {
   const Node* source = nodes_->find(arrival().from);
   if (source == nullptr) {
-    // The source was removed from the cluster. Keep the copied keys, since they may be the only copy.
+    // The source was removed from the cluster. Without an offered claim, the slots cannot have passed to this node, and
+    // the source has all keys. Otherwise the copied keys may be the only copy.
+    if (!has_offered_claim() && copy_->is_loaded()) return drop_copy();
     leftovers_->withdraw_proof(arrival().slots);
     return end_arrival({});
   }

@@ -1,5 +1,5 @@
-// Moves slots as release 0.1.0 did. This is used only if a voter, or a node of either shard, is too old to support
-// claims. The target takes the slots without asking the voters, so a failover at that moment can lose writes.
+// Moves slots without claims. This is used only if a voter, or a node of either shard, runs Redis or Valkey. The
+// target takes the slots without asking the voters, so a failover at that moment can lose writes.
 #include <fmt/core.h>
 
 #include "node/cluster/files/state_files.h"

@@ -41,7 +41,7 @@ bool SlotOwnership::has_forgotten_its_election(const Node& sender, const bus::He
 bool SlotOwnership::screen_heartbeat(const Node& sender, const bus::Header& h) {
   // If the heartbeat shows an outdated role or epoch, the sender may have restarted from old files. Tell the sender its
   // real epoch and slots in an UPDATE. If the heartbeat was merely delayed, the UPDATE does no harm.
-  if (sender.owns_slots() && sender_version(h).knows_histories()) {
+  if (sender.owns_slots() && sender_version(h).is_guccho()) {
     const bool is_rolled_back = has_forgotten_its_election(sender, h);
     if (is_rolled_back || (!h.primary && h.config_epoch < sender.config_epoch)) send_update(sender, sender);
     if (is_rolled_back) return false;
@@ -62,7 +62,7 @@ void SlotOwnership::on_other_message(const Node& sender, const bus::Header& h) {
   // Apply the epoch and the slots together, as an UPDATE does. Suppose that the sender has given a slot away and then
   // got a new epoch. If this node recorded only that epoch, the table would show the sender as the slot's owner in the
   // new epoch, and the real owner's announcement could lose against that entry.
-  if (is_primary && !h.primary && sender_version(h).knows_claims()) on_update({h.config_epoch, sender.id, h.slots});
+  if (is_primary && !h.primary && sender_version(h).is_guccho()) on_update({h.config_epoch, sender.id, h.slots});
 }
 
 // True if a primary that announces the slot in `epoch` takes the slot from its owner in the table.

@@ -5,7 +5,6 @@
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
-#include "node/cluster/in_sync/in_sync_replicas.h"
 #include "node/cluster/links/links.h"
 #include "node/cluster/moves/slot_moves.h"
 #include "node/cluster/ownership/slot_ownership.h"
@@ -38,10 +37,13 @@ void SlotOwnership::take_epoch(ConfigEpoch epoch) {
   files_->must_save();
 }
 
+bool SlotOwnership::has_greatest_epoch() const {
+  return self_->config_epoch.value != 0 && self_->config_epoch == greatest_epoch();
+}
+
 bool SlotOwnership::bump_epoch() {
-  const ConfigEpoch greatest = greatest_epoch();
-  if (greatest.value != 0 && self_->config_epoch == greatest) return false;
-  take_epoch(ConfigEpoch(greatest.value + 1));
+  if (has_greatest_epoch()) return false;
+  take_epoch(ConfigEpoch(greatest_epoch().value + 1));
   step_->notice(fmt::format("New configEpoch set to {}", self_->config_epoch.value));
   return true;
 }
@@ -75,8 +77,6 @@ Answer SlotOwnership::handle(const request::SetConfigEpoch& r) {
 }
 
 Answer SlotOwnership::handle(const request::BumpEpoch&) {
-  const auto allowed = in_sync_->check_order("An epoch without a vote", "Set 'acknowledge primary' first");
-  if (!allowed) return std::unexpected(allowed.error());
   if (moves_->has_open_claim()) return refuse(Refusal::Kind::kUndecided, "TRYAGAIN A move of slots is being decided");
   const bool is_bumped = bump_epoch();
   return fmt::format("{} {}", is_bumped ? "BUMPED" : "STILL", self_->config_epoch.value);
@@ -134,7 +134,8 @@ void SlotOwnership::ask_for_epoch() {
 }
 
 bool SlotOwnership::grant_epoch(const Node& primary, const bus::Claim& claim) {
-  return files_->can_save() && voters_->is_voter(*self_) && !voters_->is_unsure() &&
+  const bool has_a_say = voters_->is_voter(*self_) || self_->primary == &primary;
+  return files_->can_save() && has_a_say && !voters_->is_unsure() &&
          !acceptor_->agree(Proposal::of_epoch(primary, claim));
 }
 
@@ -146,6 +147,12 @@ void SlotOwnership::count_grants() {
   if (!epoch_round_->is_won(grant_epoch(*self_, claim))) return;
   step_->mark(Mark::kEpochGranted);
   end_collision(claim.epoch);
+  gossip_->broadcast_pong();
+}
+
+void SlotOwnership::take_granted_epoch(ConfigEpoch epoch) {
+  take_epoch(epoch);
+  step_->notice(fmt::format("New configEpoch set to {}", epoch.value));
   gossip_->broadcast_pong();
 }
 

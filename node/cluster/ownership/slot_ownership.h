@@ -76,7 +76,7 @@ class SlotOwnership : Context {
   // Takes all slots. Called when a lone node with keys is about to meet another node.
   void take_all();
   // Gives the slots to `node` without asking the voters. Used for ADDSLOTS, SETSLOT NODE, and moves in which some node
-  // is too old to support a vote.
+  // runs another server.
   void assign_without_vote(const SlotSet& slots, const Node& node);
   // Unassigns all slots of `node`, for example because that node has become a replica or is being forgotten.
   void unassign_all(const Node& node);
@@ -88,16 +88,20 @@ class SlotOwnership : Context {
 
   // --- config epochs (epochs.cc) ---
   ConfigEpoch greatest_epoch() const;
+  bool has_greatest_epoch() const;
   void observe_epochs(const Node& sender, const bus::Header& h);
   void take_won_epoch(ConfigEpoch epoch) { nodes_->set_config_epoch(*self_, std::max(self_->config_epoch, epoch)); }
   // Takes the greatest epoch without a vote. Returns false if this node had it already.
   bool bump_epoch();
-  // Gives this node the greatest epoch without a vote. Used for moves in which some node is too old to support a vote.
+  // Gives this node the greatest epoch without a vote. Used for moves in which some node runs another server.
   // Skips `lead` further epochs, in case a peer has taken them without this node's knowledge.
   void outbid_all(uint64_t lead);
   // Builds the request in which this primary asks the voters for `epoch`. The request is a claim that moves no slots.
   bus::Claim claim_for_epoch(ConfigEpoch epoch) const;
   void resolve_collision(const Node& sender, ConfigEpoch epoch);
+  // Returns true if this node, as a voter or as a replica of `primary`, lets the primary take the epoch of `claim`.
+  bool grant_epoch(const Node& primary, const bus::Claim& claim);
+  void take_granted_epoch(ConfigEpoch epoch);
   void on_epoch_request(const Node& sender, const bus::Claim& claim);
   void on_epoch_granted(const Node& sender, const bus::Message& m);
   Answer handle(const request::SetConfigEpoch& r);
@@ -136,7 +140,6 @@ class SlotOwnership : Context {
   void take_epoch(ConfigEpoch epoch);
   void end_collision(ConfigEpoch epoch);
   bool needs_votes_for_epoch() const;
-  bool grant_epoch(const Node& primary, const bus::Claim& claim);
   void ask_for_epoch();
   void count_grants();
 

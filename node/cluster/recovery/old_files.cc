@@ -65,10 +65,10 @@ bool Recovery::beats_files(const Node& replica, const TimelineHistory& files) co
 
 bool Recovery::owes_answer(const Node& replica, Instant deadline) const {
   const bool has_read_marks = replica.told.is_loading && replica.told.copy.is_known();
-  if (replica.generation_heard || has_read_marks || replica.is_redis()) return false;
+  if (replica.generation_heard || has_read_marks || replica.is_other_server()) return false;
   // A replica sends its timeline history in its second heartbeat, never in its first. So if the first heartbeat has
   // just arrived, wait for the second, even past the deadline.
-  const bool is_about_to_answer = replica.version.knows_histories() && replica.told_at == Instant() &&
+  const bool is_about_to_answer = replica.is_guccho() && replica.told_at == Instant() &&
                                   now() - failures_->heard_at(replica) < config_.node_timeout;
   return now() < deadline || is_about_to_answer;
 }
@@ -104,6 +104,12 @@ void Recovery::review() {
     return reset();
   }
   if (incarnations_->is_duplicate()) files->since = now();
+  if (acceptor_->has_old_state() && !availability_->served_until()) {
+    step_->log(LogLevel::kWarning,
+               "FilesOutdated: the voters know a later in-sync set of this primary than its files do. This primary "
+               "serves nothing, and waits for those replicas.");
+    return await_better_copy(files->history);
+  }
   const Instant deadline = files->since + config_.node_timeout;
   bool waits = false;
   for (const Node* replica : self_->replicas) {

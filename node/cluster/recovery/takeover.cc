@@ -101,8 +101,7 @@ bool Recovery::wait_for_in_sync_replicas(AwaitingTakeover& wait) {
   if (sets.binding(self_->id) == nullptr) {
     // If this node has lost its state file, it cannot tell whether it had an in-sync set. To find out, it proposes an
     // empty set. A voter that has stored the lost set returns that set in its answer.
-    const bool may_have_lost_set =
-        voters_->has_forgotten() && config_.acknowledge_replica && sets.of(self_->id) == nullptr;
+    const bool may_have_lost_set = voters_->has_forgotten() && in_sync_->is_required() && sets.of(self_->id) == nullptr;
     if (may_have_lost_set) acceptor_->void_in_sync_sets_of(self_->id, ConfigEpoch());
     return may_have_lost_set;
   }
@@ -117,7 +116,9 @@ bool Recovery::wait_for_in_sync_replicas(AwaitingTakeover& wait) {
   }
   // Even if no listed replica has the data, keep waiting until a majority of the voters has confirmed the set. A voter
   // could know a newer set that lists other replicas.
-  wait.has_no_in_sync_replica = !some_may_hold_data && (in_sync_->is_confirmed() || !self_->owns_slots());
+  // Voters of another server confirm nothing.
+  wait.has_no_in_sync_replica =
+      !some_may_hold_data && (in_sync_->is_confirmed() || !self_->owns_slots() || !in_sync_->fallback().empty());
   if (best != nullptr && (wait.candidate.is_null() || now() - wait.asked_at >= kAskCandidateAgain))
     ask_to_take_over(wait, *best);
   return !wait.has_no_in_sync_replica;

@@ -12,7 +12,6 @@
 
 #include "node/cluster/copy/local_copy.h"
 #include "node/cluster/election/election.h"
-#include "node/cluster/failover/manual_failover.h"
 #include "node/cluster/failures/failure_detector.h"
 #include "node/cluster/files/state_files.h"
 #include "node/cluster/gossip/gossip.h"
@@ -94,7 +93,6 @@ void Reelection::win(const Round& votes) {
   in_sync_->on_reelection();
   files_->must_save();
   step_->notice(fmt::format("This primary was elected again, in epoch {}.", self_->config_epoch.value));
-  manual_failover_->end();
   gossip_->broadcast_pong();
 }
 
@@ -113,7 +111,7 @@ void Reelection::review() {
   if (now() < attempt.votes.ask_at()) return;
   attempt.votes.ask_again_at(now() + failures_->repeat_period(kAskForReelectionAgain));
   for (const Node* n : *nodes_) {
-    if (voters_->is_voter(*n) && n->version.knows_healing())
+    if (voters_->is_voter(*n) && n->is_guccho())
       links_->send_claim(*n, bus::ClaimBody::Step::kAskReelection, attempt.votes.subject());
   }
 }
@@ -151,7 +149,7 @@ void Reelection::close_votes(const NodeId& candidate, CurrentEpoch epoch) {
 void Reelection::tell_of_failed_candidates() {
   for (const bus::OpenVote& vote : acceptor_->votes()) {
     for (const Node* n : *nodes_) {
-      if (is_slot_owner(*n) && n->version.knows_healing() && is_for_failed_rival(vote, *n))
+      if (is_slot_owner(*n) && n->is_guccho() && is_for_failed_rival(vote, *n))
         links_->send_claim(*n, bus::ClaimBody::Step::kNews);
     }
   }

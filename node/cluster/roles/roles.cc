@@ -25,10 +25,10 @@ void Roles::end_failovers() {
   manual_failover_->end();
 }
 
-void Roles::take_over(const std::string& reason) {
+void Roles::take_over(const std::string& reason, Mandate mandate) {
   const Node* old_primary = self_->primary;
   step_->notice(reason);
-  copy_->on_promotion();
+  copy_->on_promotion(mandate);
   if (in_sync_->own_standing() != bus::Standing()) acceptor_->void_in_sync_sets_of(self_->id, self_->config_epoch);
   nodes_->make_primary(*self_);
   if (old_primary != nullptr) slots_->inherit_from(*old_primary);

@@ -12,6 +12,7 @@
 
 #include "node/cluster/common/per_node.h"
 #include "node/cluster/context.h"
+#include "node/cluster/copy/local_copy.h"
 
 namespace guccho::cluster {
 
@@ -21,7 +22,7 @@ class Roles : Context {
 
   // --- changes (roles.cc) ---
   // Makes this replica a primary, with the slots of its old primary.
-  void take_over(const std::string& reason);
+  void take_over(const std::string& reason, Mandate mandate);
   void follow(const Node& primary, const std::string& reason);
   // If this node follows a peer that has itself become a replica, follows the peer's primary instead.
   void follow_primary_of_primary();

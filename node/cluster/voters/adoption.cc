@@ -77,8 +77,7 @@ bool Voters::may_found_small_list() const {
 bool Voters::collect_promises() {
   bool has_all = true;
   for (const Node* n : *nodes_) {
-    if (n == self_ || !n->version.knows_claims() || handovers_[*n].at >= slots_->changed_at() + kFoundingDelay)
-      continue;
+    if (n == self_ || !n->is_guccho() || handovers_[*n].at >= slots_->changed_at() + kFoundingDelay) continue;
     links_->send_claim(*n, bus::ClaimBody::Step::kAskPromises);
     has_all = false;
   }
@@ -86,7 +85,8 @@ bool Voters::collect_promises() {
 }
 
 void Voters::found_first_list() {
-  if (may_found_small_list() && (!config_.acknowledge_replica || collect_promises())) found_list(1, false);
+  if (may_found_small_list() && (config_.acknowledge == Acknowledge::kPrimary || collect_promises()))
+    found_list(1, false);
   // The cluster can switch to voters chosen by zone only by changing an existing list. So first start a list that has
   // no effect: it says that the slot owners vote.
   if (has_place(*self_) && wants_primaries() && planner_.is_proposer() && planner_.may_begin_to_choose())
@@ -174,10 +174,10 @@ void Voters::on_rival_list(const Node& sender, const bus::VoterList& other) {
 }
 
 void Voters::on_voter_list(const Node& sender, const bus::VoterList& told) {
-  // With `acknowledge replica`, get the sender's ledger before adopting the sender's list. This node might have missed
+  // With in-sync sets, get the sender's ledger before adopting the sender's list. This node might have missed
   // elections. It would then count replaced primaries as voters, and confirm their in-sync sets.
   const bool is_newer = list().version == 0 || (told.founder == list().founder && told.version > list().version);
-  if (is_newer && config_.acknowledge_replica && sender.version.knows_claims() &&
+  if (is_newer && config_.acknowledge != Acknowledge::kPrimary && sender.is_guccho() &&
       handovers_[sender].list_tag != electorate_tag(told)) {
     return links_->send_claim(sender, bus::ClaimBody::Step::kAskPromises);
   }

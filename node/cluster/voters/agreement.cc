@@ -84,7 +84,7 @@ void Voters::ask(Proposer::Phase phase) {
 // Suppose that a majority voted in an election, and the list then changes several times. Each change can replace a
 // voter that took part, until some majority knows nothing of that election. So each change also hands the ledgers on.
 void Voters::send_ballot(const Node& to, bus::ElectorateBody body) {
-  if (!can_read(to, body.value)) return;
+  if (body.value.joint && !to.is_guccho()) return;
   links_->send_claim(to, bus::ClaimBody::Step::kPromises);
   links_->send_message(to, bus::MessageType::kElectorate, std::move(body));
 }

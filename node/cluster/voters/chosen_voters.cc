@@ -46,7 +46,7 @@ bool ListPlanner::has_joined_another_cluster() const {
 }
 
 bool ListPlanner::needs_classic_voters() const {
-  const auto needs = [](const Node* n) { return n->version.lacks_healing() || n->placement.wants_classic; };
+  const auto needs = [](const Node* n) { return n->is_other_server() || n->placement.wants_classic; };
   return std::ranges::any_of(*nodes_, needs) || has_joined_another_cluster();
 }
 
@@ -149,9 +149,9 @@ ListPlanner::Plan ListPlanner::return_to_classic() {
   if (voters_->is_small_list() || has_joined_another_cluster()) return next_classic_list();
   size_t present = 0;
   for (const Node* n : *nodes_) {
-    // The vote normally returns to the slot owners through a joint list, under which both groups vote. A node of an
-    // older release cannot read a joint list. If such a node would have to vote, change one voter at a time instead.
-    if (n->version.lacks_healing() && (has_seat(*n) || is_slot_owner(*n))) return next_classic_list();
+    // The vote normally returns to the slot owners through a joint list, under which both groups vote. Another
+    // server cannot read a joint list. If such a node would have to vote, change one voter at a time instead.
+    if (n->is_other_server() && (has_seat(*n) || is_slot_owner(*n))) return next_classic_list();
     present += is_slot_owner(*n) && holds_our_list(*n) ? 1 : 0;
   }
   if (!voters_->wants_primaries()) return next_version(false);

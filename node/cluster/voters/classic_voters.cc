@@ -16,7 +16,7 @@ bus::VoterList ListPlanner::next_version(bool is_chosen) const {
 }
 
 // The proposer is the reachable voter with the smallest ID. Unless the list is chosen by zone, voters that own slots
-// come before all others. Peers of an older release are skipped: they cannot read a joint list, so they could not
+// come before all others. Peers of other servers are skipped: they cannot read a joint list, so they could not
 // finish a switch between slot owners and chosen voters.
 bool ListPlanner::is_proposer() const {
   const auto is_ours = [&](const Node* n) { return voters_->is_voter(*n) && !voters_->has_another_founder(*n); };
@@ -24,7 +24,7 @@ bool ListPlanner::is_proposer() const {
       !list().chosen && std::ranges::any_of(*nodes_, [&](const Node* n) { return is_slot_owner(*n) && is_ours(n); });
   const auto may_propose = [&](const Node* n) { return is_ours(n) && (!needs_owner || is_slot_owner(*n)); };
   return may_propose(self_) && std::ranges::none_of(*nodes_, [&](const Node* n) {
-           return n->id < self_->id && may_propose(n) && n->version.knows_healing() && links_->is_reachable(*n);
+           return n->id < self_->id && may_propose(n) && n->is_guccho() && links_->is_reachable(*n);
          });
 }
 
@@ -67,7 +67,7 @@ bool ListPlanner::may_add_newcomers() const {
 // of the list and a majority of the slot owners might then not overlap.
 bool ListPlanner::must_wait_for_owners() const {
   const auto is_missing = [&](const Node* n) {
-    return is_slot_owner(*n) && !n->is_redis() && !is_on_list(list(), n->id);
+    return is_slot_owner(*n) && !n->is_other_server() && !is_on_list(list(), n->id);
   };
   return decides_by_vote(list()) && std::ranges::count_if(*nodes_, is_missing) > 1;
 }

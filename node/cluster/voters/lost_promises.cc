@@ -60,7 +60,7 @@ bool Voters::peers_say_primaries_vote() const {
   bool is_told = false;
   for (const Node* n : *nodes_) {
     if (n == self_ || !links_->is_reachable(*n)) continue;
-    if (n->is_redis()) {
+    if (n->is_other_server()) {
       is_told |= n->is_replica() || n->owns_slots();
     } else if (is_slot_owner(*n) && n->own.meant) {
       if (n->own.by_list) return false;
@@ -75,7 +75,7 @@ bool Voters::rules_out_unknown_list() const {
   // promises too.
   const bool all_agree = std::ranges::all_of(*nodes_, [&](const Node* n) {
     return !n->is_peer() || shows_our_list(*n) ||
-           (links_->is_reachable(*n) && (n->is_redis() || (n->own.unsure && names_our_list(n->own))));
+           (links_->is_reachable(*n) && (n->is_other_server() || (n->own.unsure && names_our_list(n->own))));
   });
   const auto steady = std::ranges::count_if(list().voters, [&](const NodeId& id) {
     return id != self_->id && nodes_->contains(id) && shows_our_list(*nodes_->find(id));

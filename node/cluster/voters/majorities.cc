@@ -16,7 +16,7 @@ void Voters::hold(ElectorateState state) {
 // another.
 bool Voters::wants_primaries() const {
   return slot_owner_count() >= kMinVoters || std::ranges::any_of(*nodes_, [](const Node* n) {
-           return n->is_redis() && (n->is_replica() || n->owns_slots());
+           return n->is_other_server() && (n->is_replica() || n->owns_slots());
          });
 }
 
@@ -41,9 +41,9 @@ bool Voters::is_judge(const Node& node) const {
   return votes_by_list() && !is_small_list() ? is_on_list(list(), node.id) : is_slot_owner(node);
 }
 
-// True if the header names this node's list. A digest of 0 matches any list, since older releases send no digest.
+// True if the header names this node's list, or if neither node has a list.
 bool Voters::names_our_list(const bus::OwnHeader& own) const {
-  return own.electorate_tag == list_tag_ && (own.electorate_digest == 0 || own.electorate_digest == list_digest_);
+  return own.electorate_tag == list_tag_ && (list_tag_ == 0 || own.electorate_digest == list_digest_);
 }
 
 bool Voters::has_our_founder(const Node& node) const {
@@ -63,7 +63,7 @@ bool Voters::may_elect_for(const Node& primary, uint64_t candidate_tag) const {
   if (tag != 0 && same_founder(tag, candidate_tag)) return true;
   // The primary is not known to hold the candidate's list. Refuse if the primary is known to use other voters. If this
   // node has not heard from the primary since this node started, assume that primary and candidate use the same voters.
-  return votes_by_list() ? !primary.own.meant && !primary.is_redis() : !primary.own.by_list;
+  return votes_by_list() ? !primary.own.meant && !primary.is_other_server() : !primary.own.by_list;
 }
 
 Tally Voters::tally() const {
@@ -83,6 +83,17 @@ std::vector<NodeId> Voters::slot_owners() const {
     if (is_slot_owner(*n)) owners.push_back(n->id);
   }
   return owners;
+}
+
+bool Voters::reaches_every_majority() const {
+  Tally reached = tally();
+  Tally steady = tally();
+  for (const Node* n : *nodes_) {
+    if (!links_->is_reachable(*n)) continue;
+    reached.add(*n);
+    if (is_steady_voter(*n)) steady.add(*n);
+  }
+  return meets_every_majority(reached, steady);
 }
 
 bool Voters::reaches_quorum() const {

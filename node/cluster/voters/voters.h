@@ -93,6 +93,8 @@ class Voters : Context {
   size_t voter_count() const { return votes_by_list() ? list().voters.size() : slot_owner_count(); }
   size_t judges_needed() const { return (is_small_list() ? slot_owner_count() : voter_count()) / 2 + 1; }
   bool reaches_quorum() const;
+  // True if each majority includes a voter that this node reaches.
+  bool reaches_every_majority() const;
   // True if every possible majority includes a voter that this node hears, so that no decision can bypass all the heard
   // voters. `heard` counts the heard voters, and `steady` counts the heard voters for which is_steady_voter() holds.
   bool meets_every_majority(const Tally& heard, const Tally& steady) const;

@@ -106,6 +106,11 @@ void cluster_saveconfig(Context& c) {
   ask_core(c, request::SaveConfig{});
 }
 
+void cluster_renewsecret(Context& c) {
+  const Status done = c.host.config.renew_bus_secret();
+  done ? c.reply.ok() : c.reply.error(done.error().text);
+}
+
 void readonly(Context& c) {
   c.session->readonly = true;
   c.reply.ok();
@@ -127,8 +132,8 @@ void cluster_help(Context& c) {
                  "ADDSLOTSRANGE <start slot> <end slot> [<start slot> <end slot> ...]",
                  "    Acts as ADDSLOTS for each range, with both ends included.",
                  "BUMPEPOCH",
-                 "    Gives this node the highest config epoch without a vote, unless it has it",
-                 "    already. Refused with `acknowledge replica`.",
+                 "    Gives this node the highest config epoch, unless it has it already. If a",
+                 "    replica could have been elected, that replica or the voters must agree.",
                  "COUNT-FAILURE-REPORTS <node-id>",
                  "    Counts the peers that currently report that node as failing.",
                  "COUNTKEYSINSLOT <slot>",
@@ -139,9 +144,10 @@ void cluster_help(Context& c) {
                  "    Acts as DELSLOTS for each range, with both ends included.",
                  "FAILOVER [FORCE|TAKEOVER [ACCEPT-LOSS]]",
                  "    Makes this replica take over its primary's slots, once it has caught up. FORCE",
-                 "    does not wait for the primary, and TAKEOVER also skips the vote. With",
-                 "    `acknowledge replica`, both need ACCEPT-LOSS. At a primary that waits for a",
-                 "    replica with better data, ACCEPT-LOSS makes it serve what it has.",
+                 "    does not wait for the primary, and TAKEOVER replies when it is done. Both need",
+                 "    ACCEPT-LOSS at a replica that is not in sync, and TAKEOVER then skips the vote.",
+                 "    At a primary that waits for a replica with better data, ACCEPT-LOSS makes it",
+                 "    serve what it has.",
                  "FORGET <node-id>",
                  "    Drops that node from this node's view, and ignores gossip about it for a",
                  "    while.",
@@ -165,6 +171,9 @@ void cluster_help(Context& c) {
                  "NODES",
                  "    Prints one line for each known node: ID, address, flags, primary, times of the",
                  "    last ping and pong, config epoch, link state and slots.",
+                 "RENEWSECRET",
+                 "    Gives the cluster bus a new secret, and ends the links that have proved the",
+                 "    old one or a password.",
                  "REPLICATE <node-id>",
                  "    Makes this node follow that primary. If this node is a primary, it must have",
                  "    neither slots nor keys.",

@@ -106,7 +106,9 @@ std::string_view why_not_ours(const cluster::View& view, const SlotSet& slots) {
 // "SLOTSRANGE first last ... NODE id". Nothing after an error reply.
 std::optional<SlotExport> read_export(Context& c, const cluster::View& view, size_t& at) {
   const auto refuse = [&c](std::string_view error) { return c.reply.error(error), std::nullopt; };
-  if (!equals_ignore_case("slotsrange", c.arg(at++))) return c.syntax_error(), std::nullopt;
+  // valkey-cli 9.1 ends this word with a zero byte, at which Valkey stops reading.
+  const std::string_view word = c.arg(at++);
+  if (!equals_ignore_case("slotsrange", word.substr(0, word.find('\0')))) return c.syntax_error(), std::nullopt;
   const std::optional<SlotSet> slots = read_export_ranges(c, at);
   if (!slots) return std::nullopt;
   if (const std::string_view error = why_not_ours(view, *slots); !error.empty()) return refuse(error);
@@ -120,7 +122,7 @@ std::optional<SlotExport> read_export(Context& c, const cluster::View& view, siz
   if (target == nullptr) return refuse(fmt::format("ERR Unknown node name: {}", name));
   if (target == &view.self()) return refuse("ERR Target node can not be this node.");
   if (!target->is_primary()) return refuse("ERR Target node is a replica.");
-  if (target->version.is_known() && !target->is_guccho()) return refuse("ERR Target node is not Guccho: use MIGRATE.");
+  if (target->is_other_server()) return refuse("ERR Target node is not Guccho: use MIGRATE.");
   return SlotExport{.slots = *slots, .target = target->id};
 }
 

@@ -1,5 +1,9 @@
 // The CLUSTER command and the cluster modes of a connection: the records of the command table.
+#include <array>
+#include <utility>
+
 #include "node/commands/cluster/handlers.h"
+#include "node/commands/cluster/plain_server.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
 #include "node/commands/search/handlers.h"
@@ -73,8 +77,7 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .tips = "nondeterministic_output",
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Gives this node the highest config epoch without a vote, unless it has it already. Refused with "
-                   "`acknowledge replica`.",
+        .summary = "Gives this node the highest config epoch, unless it has it already.",
         .complexity = "O(N) for N known nodes",
     },
     {
@@ -369,6 +372,17 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .complexity = "O(S+N) for S slots and N known nodes",
     },
     {
+        .name = "renewsecret",
+        .handler = handlers::cluster_renewsecret,
+        .arity = 2,
+        .flags = kAdmin | kNoScript | kStale,
+        .where = Where::kHome,
+        .since = "7.2.0",
+        .group = "cluster",
+        .summary = "Gives the cluster bus a new secret, and ends the links that have proved the old one or a password.",
+        .complexity = "O(N) for N known nodes",
+    },
+    {
         .name = "replicas",
         .handler = handlers::cluster_replicas,
         .arity = 3,
@@ -567,10 +581,27 @@ constexpr CommandSpec kClusterSubcommands[] = {
     },
 };
 
+// The router and transfers also work at a plain server. They need the internal subcommands, and they check by MYID
+// which node answers at an address.
+constexpr bool is_served_by_plain_server(const CommandSpec& spec) {
+  return spec.summary.starts_with("Internal:") || spec.name == "myid";
+}
+
+// Each subcommand gets its check here, so that no handler can forget it and no other command pays for it.
+template <size_t... kIndex>
+constexpr auto guarded_subcommands(std::index_sequence<kIndex...> /*indexes*/) {
+  const auto guarded = [](CommandSpec spec, Handler guard) {
+    if (!is_served_by_plain_server(spec)) spec.handler = guard;
+    return spec;
+  };
+  return std::array{guarded(kClusterSubcommands[kIndex], needs_cluster<kClusterSubcommands[kIndex].handler>)...};
+}
+constexpr auto kGuardedSubcommands = guarded_subcommands(std::make_index_sequence<std::size(kClusterSubcommands)>());
+
 constexpr CommandSpec kClusterRecords[] = {
     {
         .name = "asking",
-        .handler = handlers::asking,
+        .handler = needs_cluster<handlers::asking>,
         .arity = 1,
         .flags = kFast,
         .categories = kCatConnection,
@@ -586,7 +617,7 @@ constexpr CommandSpec kClusterRecords[] = {
         .name = "cluster",
         .arity = -2,
         .where = Where::kHome,
-        .subcommands = kClusterSubcommands,
+        .subcommands = kGuardedSubcommands,
         .scope = Scope::kRefused,
         .since = "3.0.0",
         .group = "cluster",

@@ -17,7 +17,7 @@
 //   RECEIPT number     names the connection's next blocking command
 //   TAKEN number ms    whether that command, sent so long ago, may have taken an element
 //   SCRIPTS            the SHA-1 of each script
-//   SETTINGS [name stamp value]...   notes that these were set for the whole cluster; without any, answers all such
+//   SETTINGS [name stamp value]...   from 0.5.0: these were set for the whole cluster; without any, answers all such
 //   SIZE               how many slots this node owns, and how many keys of the selected database it answers for
 #include "node/cluster/view.h"
 #include "node/commands/cluster/handlers.h"

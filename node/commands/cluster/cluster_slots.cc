@@ -78,12 +78,15 @@ class SlotArguments {
 };
 
 void change_slots(Context& c, Change change) {
+  std::vector<Slot> named;
   for (const std::string_view text : c.args.subspan(2)) {
-    if (!read_slot(c, text)) return;
+    const std::optional<Slot> slot = read_slot(c, text);
+    if (!slot) return;
+    named.push_back(*slot);
   }
   SlotArguments slots(c, change);
   bool complete = true;
-  for (size_t i = 2; i < c.argc() && complete; ++i) complete = slots.take(*parse_slot(c.arg(i)));
+  for (size_t i = 0; i < named.size() && complete; ++i) complete = slots.take(named[i]);
   slots.finish(complete);
 }
 

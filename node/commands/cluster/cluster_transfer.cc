@@ -216,9 +216,8 @@ void handlers::cluster_intakemark(Context& c) {
   const auto view = c.host.cluster.view();
   if (!view->self().is_primary()) return c.reply.error("TRYAGAIN This node is a replica");
   // Such a member would drop the mark, and serve half of the data after a failover.
-  const auto lacks_marks = [](const cluster::NodeView& node) { return node.version.lacks_claims(); };
-  if (wanted->is_set() && std::ranges::any_of(view->nodes, lacks_marks)) {
-    return c.reply.error("ERR A member is Redis, Valkey or an earlier Guccho, which cannot keep the mark");
+  if (wanted->is_set() && std::ranges::any_of(view->nodes, &cluster::NodeView::is_other_server)) {
+    return c.reply.error("ERR A member is Redis or Valkey, which cannot keep the mark");
   }
   if (c.host.intake.mark() != *expected) return c.reply.error("OTHERMARK The shard has another mark");
   if (if_empty && keys_in(c, own_slots(*view)) != 0) return c.reply.error("NOTEMPTY The shard has keys");

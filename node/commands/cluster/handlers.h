@@ -40,6 +40,7 @@ void cluster_migrateslots(Context& c);
 void cluster_myid(Context& c);
 void cluster_myshardid(Context& c);
 void cluster_nodes(Context& c);
+void cluster_renewsecret(Context& c);
 void cluster_replicas(Context& c);
 void cluster_replicate(Context& c);
 void cluster_reset(Context& c);

@@ -135,6 +135,8 @@ void switch_on(Context& c, Options o) {
 namespace handlers {
 
 void client_tracking(Context& c) {
+  // rueidis sends this on each connection. The port has no keys to track, and must not reveal their names.
+  if (c.session->port_role == PortRole::kSentinel) return c.reply.ok();
   Options o;
   o.redirect_found_at = std::exchange(c.session->redirect_found_at, std::nullopt);
   if (!read_options(c, o)) return;

@@ -25,6 +25,28 @@ bool would_mistake_port(const Session& session) {
   return session.port_role != PortRole::kSentinel && session.name.starts_with("redisinsight");
 }
 
+// The voters of the cluster do what a quorum of sentinels does. This node counts those that it reaches.
+void check_quorum(Context& c) {
+  const auto view = c.host.cluster.view();
+  const cluster::ElectorateView& electorate = view->electorate;
+  size_t voters = 0;
+  size_t usable = 0;
+  for (const cluster::NodeView& node : view->nodes) {
+    const bool votes =
+        electorate.primaries ? node.slot_count != 0 : std::ranges::count(electorate.voters.voters, node.id) != 0;
+    voters += votes ? 1 : 0;
+    usable += votes && node.link_up && !node.has(bus::kFlagFail | bus::kFlagPfail) ? 1 : 0;
+  }
+  if (electorate.no_automatic_failover || view->lone) {
+    return view->lone || view->cluster_ok
+               ? c.reply.simple("OK This node serves. With fewer than three voters, a failover needs an operator")
+               : c.reply.error("NOQUORUM This node does not serve, and the cluster has fewer than three voters");
+  }
+  if (2 * usable <= voters)
+    return c.reply.error(fmt::format("NOQUORUM {} usable voters of {}. A failover needs a majority", usable, voters));
+  c.reply.simple(fmt::format("OK {} usable voters of {}. They are enough for a failover", usable, voters));
+}
+
 class SentinelAnswers {
  public:
   explicit SentinelAnswers(Context& c) : c_(c) {}
@@ -135,25 +157,27 @@ void handlers::sentinel(Context& c) {
     return c.argc() == 2 + values && equals_ignore_case(question, c.arg(1));
   };
   SentinelAnswers answers(c);
-  if (is("get-master-addr-by-name", 1)) {
+  if (is("get-master-addr-by-name", 1) || is("get-primary-addr-by-name", 1)) {
     c.session->sentinel_name = c.arg(2).substr(0, kLongestPrimaryName);
     return answers.address();
   }
-  if (is("masters", 0)) {
+  if (is("masters", 0) || is("primaries", 0)) {
     const std::vector<std::string_view> names = primary_names(c.config);
     c.reply.array(names.size());
     for (const std::string_view name : names) answers.primary(name);
     return;
   }
-  if (is("master", 1)) return answers.primary(c.arg(2));
+  if (is("master", 1) || is("primary", 1)) return answers.primary(c.arg(2));
   if (is("replicas", 1) || is("slaves", 1)) return answers.replicas();
   if (is("sentinels", 1)) return answers.sentinels();
+  if (is("ckquorum", 1)) return check_quorum(c);
   if (is("myid", 0)) return c.reply.bulk(c.host.cluster.my_id().view());
   if (!is("help", 0)) return subcommand_syntax_error(c);
-  reply_help(c, {"GET-MASTER-ADDR-BY-NAME <name>", "    Tells the router port's address, whatever the name.",
-                 "MASTERS | MASTER <name> | REPLICAS <name> | SENTINELS <name>",
-                 "    Describes the cluster's ports in these roles, as Sentinel clients expect.", "MYID",
-                 "    Tells this node's ID."});
+  reply_help(
+      c, {"GET-MASTER-ADDR-BY-NAME <name>", "    Tells the router port's address, whatever the name.",
+          "MASTERS | MASTER <name> | REPLICAS <name> | SENTINELS <name>",
+          "    Describes the cluster's ports in these roles, as Sentinel clients expect.", "CKQUORUM <name>",
+          "    Tells whether this node reaches enough voters for a failover.", "MYID", "    Tells this node's ID."});
 }
 
 }  // namespace guccho::commands

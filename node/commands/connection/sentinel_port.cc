@@ -33,7 +33,8 @@ std::string words_of_address(const ToldAddress& address) {
 }  // namespace
 
 bool is_served_by_sentinel(const CommandSpec& spec) {
-  constexpr std::string_view kOthers[] = {"client|getname", "client|id", "client|info", "echo", "info", "role"};
+  constexpr std::string_view kOthers[] = {"client|getname", "client|id", "client|info", "client|tracking",
+                                          "echo",           "info",      "role"};
   return spec.has(kForSentinelClients) || spec.has(kNoAuth) || spec.full_name.starts_with("command") ||
          std::ranges::find(kOthers, spec.full_name) != std::end(kOthers);
 }

@@ -98,7 +98,9 @@ void acl_setuser(Context& c) {
   if (const Status done = users.set(acl_rules(c.config), c.arg(2), c.args.subspan(3)); !done) {
     return c.reply.error("ERR " + done.error().text);
   }
+  if (const Status allowed = c.host.config.check_setting(c); !allowed) return c.reply.error(allowed.error().text);
   c.host.acl.set_users(std::move(users), *c.session);
+  if (c.caller.router) c.host.config.share_setting(c);
   c.reply.ok();
 }
 
@@ -107,10 +109,12 @@ void acl_deluser(Context& c) {
   if (std::find(names.begin(), names.end(), acl::kDefaultUser) != names.end()) {
     return c.reply.error("ERR The 'default' user cannot be removed");
   }
+  if (const Status allowed = c.host.config.check_setting(c); !allowed) return c.reply.error(allowed.error().text);
   acl::Users users = *c.host.acl.users();
   int64_t removed = 0;
   for (const std::string_view name : names) removed += users.remove(name) ? 1 : 0;
   if (removed > 0) c.host.acl.set_users(std::move(users), *c.session);
+  if (c.caller.router) c.host.config.share_setting(c);
   c.reply.integer(removed);
 }
 
@@ -127,9 +131,9 @@ void acl_list(Context& c) {
 }
 
 void acl_users(Context& c) {
-  const auto users = c.host.acl.users();
-  c.reply.array(users->all().size());
-  for (const auto& [name, user] : users->all()) c.reply.bulk(name);
+  const std::vector<acl::UserRef> users = c.host.acl.users()->all();
+  c.reply.array(users.size());
+  for (const acl::UserRef& user : users) c.reply.bulk(user->name());
 }
 
 void acl_whoami(Context& c) {

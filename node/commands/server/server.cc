@@ -3,6 +3,7 @@
 
 #include "node/base/version.h"
 #include "node/cluster/view.h"
+#include "node/commands/cluster/plain_server.h"
 #include "node/commands/connection/sentinel_port.h"
 #include "node/commands/help.h"
 #include "node/commands/host.h"
@@ -99,7 +100,9 @@ void config_set(Context& c) {
   if (c.argc() % 2 == 1) return c.syntax_error();
   std::vector<std::pair<std::string, std::string>> pairs;
   for (size_t i = 2; i < c.argc(); i += 2) pairs.emplace_back(c.arg(i), c.arg(i + 1));
-  const Status done = c.host.config.config_set(pairs);
+  Status done = c.host.config.check_setting(c);
+  if (done) done = c.host.config.config_set(pairs);
+  if (done && c.caller.router) c.host.config.share_setting(c);
   done ? c.reply.ok() : c.reply.error(done.error().text);
 }
 
@@ -165,6 +168,7 @@ void shutdown(Context& c) {
 void replicaof(Context& c) {
   const bool no_one = equals_ignore_case("no", c.arg(1)) && equals_ignore_case("one", c.arg(2));
   if (no_one && c.host.cluster.view()->lone) return c.reply.ok();
+  if (is_plain_server(c)) return c.reply.error("ERR REPLICAOF not allowed. To copy another server, use guccho import.");
   c.reply.error("ERR REPLICAOF not allowed in cluster mode.");
 }
 void slaveof(Context& c) {
@@ -172,7 +176,12 @@ void slaveof(Context& c) {
 }
 
 void failover(Context& c) {
-  c.reply.error("ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.");
+  if (!is_plain_server(c))
+    return c.reply.error("ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.");
+  if (c.argc() == 2 && equals_ignore_case("abort", c.arg(1))) return c.reply.error("ERR No failover in progress.");
+  c.reply.error(c.host.replicas.replication_status().replicas.empty()
+                    ? "ERR FAILOVER requires connected replicas."
+                    : "ERR FAILOVER not allowed, since this server cannot become a replica.");
 }
 
 void replconf(Context& c) {

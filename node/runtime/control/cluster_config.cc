@@ -18,13 +18,18 @@ cluster::EndpointType endpoint_type(config::EndpointType type) {
   return cluster::EndpointType::kIp;
 }
 
+cluster::Acknowledge acknowledge_mode(config::Acknowledge mode) {
+  if (mode == config::Acknowledge::kAuto) return cluster::Acknowledge::kAuto;
+  return mode == config::Acknowledge::kReplica ? cluster::Acknowledge::kReplica : cluster::Acknowledge::kPrimary;
+}
+
 uint16_t or_else(uint16_t announced, uint16_t own) {
   return announced != 0 ? announced : own;
 }
 
 }  // namespace
 
-cluster::Config cluster_config_of(const config::Config& c, uint16_t bus_port) {
+cluster::Config cluster_config_of(const config::Config& c, uint16_t bus_port, bool may_be_lone) {
   cluster::Config out;
   out.node_timeout = c.cluster_node_timeout;
   out.migration_barrier = static_cast<int>(c.cluster_migration_barrier);
@@ -34,8 +39,13 @@ cluster::Config cluster_config_of(const config::Config& c, uint16_t bus_port) {
   out.allow_reads_when_down = c.cluster_allow_reads_when_down;
   out.allow_pubsubshard_when_down = c.cluster_allow_pubsubshard_when_down;
   out.replica_no_failover = c.cluster_replica_no_failover;
-  out.acknowledge_replica = c.acknowledge == config::Acknowledge::kReplica;
-  out.may_be_lone = !c.cluster_enabled;
+  out.acknowledge = acknowledge_mode(c.acknowledge);
+  out.longest_reply_wait = c.longest_reply_wait();
+  out.syncs_without_second_machine = c.appendonly && c.appendfsync == config::Fsync::kAuto;
+  out.kernel = c.kernel;
+  out.assumes_separate_machines = c.assume_separate_machines;
+  out.may_be_lone = may_be_lone;
+  out.stays_lone = !c.cluster_enabled;
   out.tls_cluster = c.tls_cluster;
   out.preferred_endpoint = endpoint_type(c.cluster_preferred_endpoint_type);
   out.names_for_tls = !config::live_of(c).clients.certificate.empty();

@@ -9,6 +9,6 @@
 namespace guccho::runtime {
 
 // `bus_port` is where the bus listens; the configured port may have been changed since.
-cluster::Config cluster_config_of(const config::Config& config, uint16_t bus_port);
+cluster::Config cluster_config_of(const config::Config& config, uint16_t bus_port, bool may_be_lone);
 
 }  // namespace guccho::runtime

@@ -13,9 +13,10 @@
 #include "node/net/sockets.h"
 #include "node/replication/replication.h"
 #include "node/runtime/control/cluster_config.h"
+#include "node/runtime/control/control_guard.h"
 #include "node/runtime/control/control_link.h"
 #include "node/runtime/control/control_publish.h"
-#include "node/net/peer_login.h"
+#include "node/runtime/control/control_settings.h"
 #include "node/runtime/node.h"
 
 namespace guccho::runtime {
@@ -43,11 +44,15 @@ std::optional<Slot> only_slot_of(const cluster::Request& request) {
 
 Control::Control(Node& node, const cluster::PersistedState& persisted)
     : node_(node),
-      member_(cluster_config_of(*node.state().config(), node.bus_port()), persisted, Rng(random_seed())),
+      member_(cluster_config_of(*node.state().config(), node.bus_port(), node.state().may_be_lone), persisted,
+              Rng(random_seed())),
       state_writer_(node.data_dir().file(node.state().config()->cluster_config_file),
                     node.data_dir().file(own_file(node.state().config()->cluster_config_file))),
-      publisher_(std::make_unique<Publisher>(*this, node.state())) {
-  for (Wakeup* wakeup : {&wakeup_, &node.state().bus_outbox.wakeup()}) poller_.add(wakeup->fd(), EPOLLIN, *wakeup);
+      publisher_(std::make_unique<Publisher>(*this, node.state())),
+      guard_(std::make_unique<Guard>(*this, node.state())),
+      sharing_(std::make_unique<Sharing>(*this, node.state())) {
+  for (Wakeup* wakeup : {&wakeup_, &node.state().bus_outbox.wakeup(), &node.state().shared_settings.wakeup()})
+    poller_.add(wakeup->fd(), EPOLLIN, *wakeup);
 }
 
 Control::~Control() {
@@ -70,7 +75,13 @@ Status Control::begin() {
 }
 
 void Control::start() {
+  guard_->review();
+  sharing_->begin();
   thread_ = std::thread([this] { run(); });
+}
+
+void Control::wait_for_settings() const {
+  sharing_->wait_until_informed();
 }
 
 void Control::stop() {
@@ -102,6 +113,7 @@ void Control::run() {
     if (awaited_) go_on();
     publisher_->end_turn();
     take_posted();
+    sharing_->end_turn();
     const Instant after = monotonic_now();
     if (after >= due) {
       last_tick_ = after;
@@ -110,6 +122,7 @@ void Control::run() {
       step(cluster::Tick{});
       close_silent_links();
       close_plain_links();
+      guard_->review();
       publish_links();
       node_.diagnostics().sample_statistics();
       (void)node_.completeness().reasons();
@@ -173,6 +186,7 @@ void Control::take_posted() {
     if (std::holds_alternative<cluster::request::Failover>(r.request)) {
       watch_until_ = monotonic_now() + member_.config().manual_failover_timeout;
     }
+    if (const auto* meet = std::get_if<cluster::request::Meet>(&r.request)) guard_->note_order(*meet);
     const cluster::RequestId id(next_request_++);
     waiting_[id.value] = std::move(r.done);
     step(cluster::ClientRequest{.id = id, .request = std::move(r.request)});
@@ -228,6 +242,8 @@ void Control::run_due() {
   while (!due_.empty() && claim_saved_) {
     const cluster::Event next = std::move(due_.front());
     due_.pop_front();
+    if (const auto* failed = std::get_if<cluster::LinkFailed>(&next))
+      sharing_->note_unreachable(member_.target_of(failed->link));
     const bool may_end_loneness = member_.view()->lone && is_from_outside(next);
     if (may_end_loneness) count_keys_exactly();
     carry_out(member_.step(monotonic_now(), wall_now(), next));
@@ -324,9 +340,7 @@ struct Control::Performer {
     c.in_section([&node, e] { node.files().drop_keys(e.slots, e.proof); }, [&node] { node.log_grew(); });
   }
   void operator()(const cluster::PauseWrites& e) {
-    const auto pause = [&node = c.node_, until = e.until] {
-      node.state().pauses.pause_for_failover(wall_now() + std::chrono::ceil<Millis>(until - monotonic_now()));
-    };
+    const auto pause = [&node = c.node_, until = e.until] { node.state().pauses.pause_for_failover(until); };
     // Inside the exclusive section no write is under way, so the offset reported next is final.
     c.in_section(pause, [this_ = &c, until = e.until] {
       this_->writes_stopped_ = true;
@@ -337,7 +351,7 @@ struct Control::Performer {
     });
   }
   void operator()(const cluster::ResumeWrites&) {
-    c.node_.state().pauses.pause_for_failover(UnixMillis());
+    c.node_.state().pauses.pause_for_failover(Instant());
     c.node_.state().workers.wake_all();
     c.writes_stopped_ = false;
     c.watch_until_ = Instant();
@@ -345,6 +359,9 @@ struct Control::Performer {
   void operator()(const cluster::PresenceConfirmed& e) {
     c.node_.state().fence.confirm(e.number);
     c.node_.state().workers.wake_all();
+  }
+  void operator()(const cluster::ServeUntil& e) {
+    if (c.node_.state().fence.set_lease(e.until)) c.node_.state().workers.wake_all();
   }
   void operator()(const cluster::DeliverPublish& e) {
     c.node_.state().channels.deliver_from_cluster(e.sharded, e.channel, e.message);
@@ -463,8 +480,8 @@ void Control::open_link(const cluster::OpenLink& request) {
   // In a large cluster most links are idle, and a firewall must not forget them.
   constexpr config::Seconds kLongestIdleTime{30};
   if (config->tcp_keepalive.count() > 0) net::set_keepalive(*fd, std::min(config->tcp_keepalive, kLongestIdleTime));
-  net::Stream stream = net::Stream::dialled(*fd, net::bus_transport(*config), node_.state().tls().get());
-  links_[request.link.value] = std::make_unique<Link>(*this, request.link, std::move(stream), true);
+  links_[request.link.value] = std::make_unique<Link>(*this, request.link, guard_->dial(*fd, request),
+                                                      guard::Address{request.ip, request.bus_port});
   link_count_.set(links_.size());
   links_changed_ = true;
 }
@@ -475,6 +492,7 @@ void Control::close_link(cluster::LinkId id) {
   if (it == links_.end()) return;
   silent_.erase(id.value);
   publisher_->close(id);
+  sharing_->close(id);
   it->second->close();
   closed_.push_back(std::move(it->second));
   links_.erase(it);

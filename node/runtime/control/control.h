@@ -46,6 +46,8 @@ class Control {
   Status begin();
   void start();
   void stop();
+  // Another thread, after start(). Returns when the node has the settings that it has missed, or can expect none.
+  void wait_for_settings() const;
 
   // `done` runs on the control thread, exactly once (with an error when the node stops first).
   using Done = std::function<void(const cluster::Answer& result, bool integer)>;
@@ -69,6 +71,8 @@ class Control {
   class Link;
   class BusPort;
   class Publisher;
+  class Guard;
+  class Sharing;
   friend class Link;
   struct Request {
     cluster::Request request;
@@ -132,6 +136,8 @@ class Control {
   Instant last_tick_{};
   std::optional<Instant> wake_at_;
   const std::unique_ptr<Publisher> publisher_;
+  const std::unique_ptr<Guard> guard_;
+  const std::unique_ptr<Sharing> sharing_;
   cluster::Fitness reported_fitness_;
   bool reported_databases_ = false;
   bool counting_keys_ = false;

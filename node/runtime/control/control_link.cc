@@ -7,7 +7,9 @@
 #include "node/base/clock.h"
 #include "node/base/log.h"
 #include "node/config/live_settings.h"
+#include "node/runtime/control/control_guard.h"
 #include "node/runtime/control/control_publish.h"
+#include "node/runtime/control/control_settings.h"
 #include "node/runtime/node.h"
 #include "node/runtime/site.h"
 
@@ -15,19 +17,12 @@ namespace guccho::runtime {
 namespace {
 
 constexpr size_t kChunkBytes = 65536;
-// The bus asks for no password. Of the connections that have sent no message it keeps so many, and one for each known
-// node; the oldest goes first.
+// Of the connections on which it has heard no message, the bus keeps so many, and one for each known node; the oldest
+// goes first.
 constexpr size_t kMostSilent = 16;
 constexpr Millis kLeastPatience(1000);  // with those; cluster-node-timeout when that is longer
 // Fewer than kMostSilent, so that a member is read before those who came after it push it out.
 constexpr int kBusAcceptsPerTurn = 4;
-
-net::Stream accept_on_bus(int fd, const config::Config& config, std::shared_ptr<const net::TlsContexts> contexts) {
-  if (config.tls_cluster) return net::Stream::tls_server(fd, *contexts, config::TlsAuthClients::kYes);
-  if (!config.live) return net::Stream::plain(fd);
-  const bool closed = config.live->bus == config::BusTls::kRequired;
-  return net::Stream::accepted(fd, {.contexts = std::move(contexts), .takes_plaintext = !closed});
-}
 
 // A copy of a cluster has the original's node IDs, and one of its pods may get an address that the original still
 // dials.
@@ -39,12 +34,13 @@ bool is_from_other_site(Node& node, const bus::Message& message) {
 
 }  // namespace
 
-Control::Link::Link(Control& control, cluster::LinkId id, net::Stream stream, bool connecting)
+Control::Link::Link(Control& control, cluster::LinkId id, net::Stream stream, guard::Address dialled)
     : control_(control),
       id_(id),
       stream_(std::move(stream)),
-      connecting_(connecting),
-      watching_writes_(connecting),
+      dialled_(std::move(dialled)),
+      connecting_(!id.inbound()),
+      watching_writes_(connecting_),
       created_(wall_now()) {
   if (!connecting_) remember_addresses();
   control_.poller_.add(stream_.fd(), EPOLLIN | (connecting_ ? EPOLLOUT : 0U), *this);
@@ -56,6 +52,7 @@ Control::Link::~Link() {
 
 void Control::Link::close() {
   if (dead()) return;
+  was_plain_ = is_plain();
   control_.poller_.remove(stream_.fd());
   stream_.close();
 }
@@ -120,7 +117,8 @@ void Control::Link::read() {
   do {
     const net::IoResult r = stream_.read(chunk, sizeof chunk);
     if (r.status == net::IoStatus::kWouldBlock) break;
-    if (r.status != net::IoStatus::kDone) return lose(true);
+    if (r.status != net::IoStatus::kDone) return on_broken_stream();
+    if (is_shut_out_) continue;
     framer_.append({chunk, r.bytes});
     take_messages();
   } while (!dead() && stream_.has_buffered_input());
@@ -136,20 +134,39 @@ void Control::Link::take_messages() {
 }
 
 void Control::Link::take_whole(std::string_view bytes) {
-  if (peer_.is_null()) control_.silent_.erase(id_.value);
   auto message = bus::decode(bytes);
   if (!message) return reject(message.error());
+  const bus::Header& header = message->header;
+  // A sign of life tells no release.
+  const bool is_bare = header.type == bus::MessageType::kAlive;
+  if (is_bare && header.sender != peer_) return;
+  const guard::Sender sender = is_bare ? sender_ : guard::sender_of(header);
+  if (!control_.guard_->hears(*this, header.sender, sender)) return;
+  sender_ = sender;
+  if (peer_.is_null()) control_.silent_.erase(id_.value);
   if (is_from_other_site(control_.node_, *message)) {
     log::verbose("Closing the bus link with {}, which is a pod of another cluster", remote_ip_);
     return lose(false);
   }
+  if (header.type == bus::MessageType::kMeet) control_.guard_->note_meet(*this, header);
   if (peer_.is_null()) framer_.lift_limit();
   control_.links_changed_ |= std::exchange(peer_, message->header.sender) != message->header.sender;
-  peer_expands_ |= cluster::sender_version(message->header).knows_healing();
+  peer_expands_ |= cluster::sender_version(message->header).is_guccho();
   control_.step(cluster::MessageReceived{.link = id_,
                                          .message = std::make_shared<bus::Message>(std::move(*message)),
                                          .remote_ip = remote_ip_,
                                          .local_ip = local_ip_});
+  // The core may have closed the link of a MEET, since it knows the node already. The guard must still admit that node.
+  if (is_settled_) return;
+  control_.guard_->note_heard(*this);
+  is_settled_ = !is_plain() && control_.member_.knows(peer_);
+}
+
+void Control::Link::ask_for_proof() {
+  if (std::exchange(has_asked_for_proof_, true)) return;
+  std::string frame;
+  bus::append_light(frame, {.type = bus::LightFrame::Type::kProofRequired});
+  queue(frame);
 }
 
 void Control::Link::take_light(std::string_view bytes) {
@@ -158,6 +175,11 @@ void Control::Link::take_light(std::string_view bytes) {
   if (bus::Delta::takes(*frame)) {
     const auto whole = received_.expand(*frame);
     return whole ? take_whole(*whole) : reject(whole.error());
+  }
+  if (frame->type == bus::LightFrame::Type::kProofRequired) return control_.guard_->on_proof_required(*this);
+  if (settings::Exchange::takes(*frame)) {
+    if (!control_.sharing_->receive(*this, *frame)) reject(bus::Reject::kBadText);
+    return;
   }
   if (peer_.is_null()) return reject(bus::Reject::kBadSignature);
   if (!control_.publisher_->receive(id_, *frame)) reject(bus::Reject::kBadCount);
@@ -176,7 +198,7 @@ void Control::Link::flush() {
   while (!out_.empty()) {
     const net::IoResult r = stream_.write(out_.view());
     if (r.status == net::IoStatus::kWouldBlock) break;
-    if (r.status != net::IoStatus::kDone) return lose(true);
+    if (r.status != net::IoStatus::kDone) return on_broken_stream();
     out_.consume(r.bytes);
   }
   out_.shrink(kChunkBytes);
@@ -191,8 +213,13 @@ void Control::Link::update_interest() {
   control_.poller_.modify(stream_.fd(), EPOLLIN | (want ? EPOLLOUT : 0U), *this);
 }
 
+void Control::Link::on_broken_stream() {
+  if (!id_.inbound() && stream_.awaits_key()) return control_.guard_->on_key_refused(*this);
+  lose(true);
+}
+
 void Control::Link::lose(bool reset) {
-  control_.lose(id_, cluster::LinkLost{.link = id_, .reset = reset});
+  if (!dead()) control_.lose(id_, cluster::LinkLost{.link = id_, .reset = reset});
 }
 
 Control::BusPort::BusPort(Control& control, int fd) : net::Acceptor(fd, kBusAcceptsPerTurn), control_(control) {}
@@ -202,9 +229,11 @@ void Control::BusPort::accepted(const net::Accepted& peer) {
   net::set_no_delay(peer.fd);
   // Nothing else ends the link of a host that went dark.
   if (config->tcp_keepalive.count() > 0) net::set_keepalive(peer.fd, config->tcp_keepalive);
-  net::Stream stream = accept_on_bus(peer.fd, *config, control_.node_.state().tls());
+  const bool is_shut_out = control_.guard_->shuts_out(peer);
+  net::Stream stream = is_shut_out ? net::Stream::plain(peer.fd) : control_.guard_->accept(peer.fd);
   const cluster::LinkId id(control_.next_inbound_++ | cluster::LinkId::kInbound);
-  control_.links_[id.value] = std::make_unique<Link>(control_, id, std::move(stream), false);
+  control_.links_[id.value] = std::make_unique<Link>(control_, id, std::move(stream), guard::Address());
+  if (is_shut_out) control_.links_[id.value]->shut_out();
   control_.link_count_.set(control_.links_.size());
   control_.silent_.emplace(id.value, monotonic_now());
   control_.step(cluster::LinkAccepted{.link = id, .remote_ip = peer.ip});

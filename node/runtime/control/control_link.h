@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "node/bus/delta.h"
+#include "node/guard/dialler.h"
+#include "node/guard/standing.h"
 #include "node/net/acceptor.h"
 #include "node/runtime/control/control.h"
 
@@ -14,7 +16,8 @@ namespace guccho::runtime {
 // One bus connection, of either direction.
 class Control::Link final : public EventHandler {
  public:
-  Link(Control& control, cluster::LinkId id, net::Stream stream, bool connecting);
+  // `dialled` is empty for an inbound link.
+  Link(Control& control, cluster::LinkId id, net::Stream stream, guard::Address dialled);
   ~Link() override;
 
   void on_events(uint32_t events) override;
@@ -36,7 +39,19 @@ class Control::Link final : public EventHandler {
   void close();
   commands::ClusterLink describe() const;
   // It has carried plain text.
-  bool is_plain() const { return !stream_.is_tls() && !stream_.is_undecided(); }
+  bool is_plain() const { return dead() ? was_plain_ : !stream_.is_tls() && !stream_.is_undecided(); }
+  bool dead() const { return !stream_.is_open(); }
+  void lose(bool reset);
+
+  // ---- for the guard ----
+  const guard::Address& address() const { return dialled_; }
+  const std::string& remote_ip() const { return remote_ip_; }
+  guard::Sender sender() const { return sender_; }
+  // Null unless the peer has proved a key.
+  const net::NamedKey* key() const { return stream_.proven_key(); }
+  // The link drops all its input.
+  void shut_out() { is_shut_out_ = true; }
+  void ask_for_proof();
 
  private:
   bool finish_connect();
@@ -48,18 +63,23 @@ class Control::Link final : public EventHandler {
   void reject(bus::Reject reason);
   void flush();
   void update_interest();
-  void lose(bool reset);
-  bool dead() const { return !stream_.is_open(); }
+  void on_broken_stream();
 
   Control& control_;
   const cluster::LinkId id_;
   net::Stream stream_;
+  const guard::Address dialled_;
   bool connecting_;
   bool watching_writes_;
   bool is_filled_ = false;
   bool is_light_ = false;
   bool peer_expands_ = false;  // a message on this link has shown that the peer knows bus::Delta
   NodeId peer_;                // of the last message
+  guard::Sender sender_ = guard::Sender::kOtherServer;
+  bool was_plain_ = false;  // when it was closed
+  bool is_shut_out_ = false;
+  bool has_asked_for_proof_ = false;
+  bool is_settled_ = false;  // the guard has seen that the peer is a member, and its verdict cannot change by itself
   const UnixMillis created_;
   std::string remote_ip_;
   std::string local_ip_;

@@ -5,6 +5,7 @@
 #include <unordered_set>
 
 #include "node/base/clock.h"
+#include "node/runtime/control/control_guard.h"
 #include "node/runtime/control/control_link.h"
 #include "node/runtime/worker/worker.h"
 
@@ -117,7 +118,7 @@ void Control::Publisher::queue(Link& link, std::string_view bytes) {
 }
 
 void Control::Publisher::queue_whole(Link& link, const bus::Message& message) {
-  if (has_room(link)) queue(link, bus::encode(message));
+  if (has_room(link) && control_.guard_->may_tell(link)) queue(link, bus::encode(message));
 }
 
 // ---- for the exchange ----
@@ -194,7 +195,7 @@ void Control::Publisher::tell_workers() {
   if (!outbox_.confirm(
           {gives_up ? outbox_.last_message() : exchange_.confirmed_message(), exchange_.confirmed_change()}))
     return;
-  for (const auto& worker : state_.workers.all()) worker->output().copies_advanced();
+  for (const auto& worker : state_.workers.all()) worker->output().bus_advanced();
 }
 
 // The turn may have waited for the disk.
@@ -224,7 +225,7 @@ cluster::LightMessages Control::Publisher::take_report() {
 
 void Control::Publisher::stop() {
   outbox_.confirm({UINT64_MAX, UINT64_MAX});
-  for (const auto& worker : state_.workers.all()) worker->output().copies_advanced();
+  for (const auto& worker : state_.workers.all()) worker->output().bus_advanced();
 }
 
 }  // namespace guccho::runtime

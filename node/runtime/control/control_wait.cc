@@ -23,7 +23,9 @@ constexpr bool is_one_of = (std::is_same_v<T, Ts> || ...);
 
 bool may_overtake(const cluster::Effect& effect) {
   return std::visit(
-      []<class E>(const E&) {
+      []<class E>(const E& e) {
+        // That no lease is needed any more follows from a view, which must be in force first.
+        if constexpr (std::is_same_v<E, cluster::ServeUntil>) return e.until != Instant::max();
         // Of the end of an absence: what a view takes away that is put off keeps the fence up by itself.
         return is_one_of<E, cluster::SendMessage, cluster::OpenLink, cluster::CloseLink, cluster::DeliverPublish,
                          cluster::UseLightFrames, cluster::PresenceConfirmed, cluster::LogLine, cluster::Count>;
@@ -109,6 +111,8 @@ void Control::update_loss() {
 }
 
 void Control::put_off(const cluster::Effect& effect) {
+  if (std::holds_alternative<cluster::ServeUntil>(effect))
+    std::erase_if(put_off_, [](const cluster::Effect& e) { return std::holds_alternative<cluster::ServeUntil>(e); });
   if (may_overtake(effect)) return carry_out(effect);
   const auto* publish = std::get_if<cluster::PublishView>(&effect);
   if (publish == nullptr || !supersede(publish->view)) put_off_.push_back(effect);

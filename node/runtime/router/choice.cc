@@ -44,7 +44,11 @@ JobKind job_by_scope(const CommandSpec& spec, std::span<const std::string_view> 
 bool needs_other_nodes(const RouteQuestion& q, const Target& target) {
   const Fanout fanout = q.spec.fanout;
   if (fanout == Fanout::kInfo && q.client.port_role == PortRole::kReader) return true;
-  if (q.routes.is_alone || job_by_scope(q.spec, q.args, target.reach) == JobKind::kNone) return false;
+  // The job also waits until the setting is saved.
+  const bool is_setting = fanout == Fanout::kSetConfig || fanout == Fanout::kSetUser || fanout == Fanout::kDeleteUsers;
+  if ((q.routes.is_alone && (!is_setting || q.is_queued)) ||
+      job_by_scope(q.spec, q.args, target.reach) == JobKind::kNone)
+    return false;
   if (fanout == Fanout::kListClients || fanout == Fanout::kKillClients || fanout == Fanout::kUnblockClient)
     return q.facts.names_client_of_other_node();
   if (fanout == Fanout::kKillScript) return !q.facts.has_busy_script();

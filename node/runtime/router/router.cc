@@ -175,8 +175,6 @@ Forwarder::Way Router::choose(Connection& c, const CommandSpec& spec, std::span<
 
 Forwarder::Way Router::run_choice(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
                                   RouteChoice::Kind kind, Target& target) {
-  if (spec.has(commands::kAdmin) && worker_.routes().is_alone)
-    procedures::note_settings_of_lone_node(worker_, spec, args);
   if (c.port_role == PortRole::kSentinel) ports_.inform(c);
   if (spec.has(commands::kBlocking)) jobs_.note_blocking(c.id);
   if (const std::optional<Way> way = choose_replica(c, spec, args, target)) return *way;
@@ -428,7 +426,7 @@ void Router::step() {
   });
   if (worker_.index() == 0 && worker_.config().router_port != 0) {
     script_copier_.step(view);
-    if (!worker_.node().loading()) settings_copier_.step(view, upstreams_.now());
+    settings_copier_.step(view, upstreams_.now());
   }
   if (worker_.index() == 0) catalog_.watch_shards(worker_, jobs_);
 }

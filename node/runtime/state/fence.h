@@ -4,6 +4,8 @@
 // for dead, so that thread says until when it sleeps, and all threads check whether it is overdue. The control thread
 // checks when it wakes. A worker checks before it takes commands and again before replies leave, since it may be the
 // first thread to run again, and may have stood still in between.
+//
+// It also goes up when such a check finds that this primary's lease has ended (cluster/leases).
 #pragma once
 
 #include <atomic>
@@ -19,7 +21,16 @@ class Fence {
  public:
   bool is_up() const {
     return absence_.load(std::memory_order_acquire) != confirmed_absence_.load(std::memory_order_acquire) ||
-           loss_pending_.load(std::memory_order_acquire);
+           loss_pending_.load(std::memory_order_acquire) ||
+           ended_lease_.load(std::memory_order_acquire) == lease_.load(std::memory_order_acquire);
+  }
+
+  // True: the fence was up for the former lease.
+  bool set_lease(Instant until) { return lease_.exchange(until) == ended_lease_.load(); }
+  // A lease that is renewed meanwhile has another end, so the fence stays down.
+  void check_lease(Instant now) {
+    if (const Instant until = lease_.load(std::memory_order_acquire); now >= until) [[unlikely]]
+      ended_lease_.store(until);
   }
 
   // The latest moment at which the control thread runs again by itself. While it runs: the moment when it woke.
@@ -47,6 +58,8 @@ class Fence {
   std::atomic<uint64_t> absence_{0};
   std::atomic<uint64_t> confirmed_absence_{0};
   std::atomic<bool> loss_pending_{false};
+  std::atomic<Instant> lease_{Instant::max()};
+  std::atomic<Instant> ended_lease_{Instant::min()};
 };
 
 }  // namespace guccho::runtime

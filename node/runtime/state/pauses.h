@@ -6,6 +6,7 @@
 #include <atomic>
 #include <cstdint>
 
+#include "node/base/clock.h"
 #include "node/base/time.h"
 #include "node/metrics/snapshot.h"
 
@@ -16,10 +17,10 @@ class Pauses {
   // Whether a command must wait.
   bool holds(UnixMillis now, bool writes) const {
     return lasts(all_until_, now) ||
-           (writes && (lasts(writes_until_, now) || lasts(failover_until_, now) || lasts(backup_until_, now) ||
+           (writes && (lasts(writes_until_, now) || is_for_failover() || lasts(backup_until_, now) ||
                        for_shutdown_.load(std::memory_order_relaxed)));
   }
-  bool is_for_failover(UnixMillis now) const { return lasts(failover_until_, now); }
+  bool is_for_failover() const { return left_for_failover() > Millis(0); }
   bool is_by_command(UnixMillis now) const { return lasts(all_until_, now) || lasts(writes_until_, now); }
 
   // CLIENT PAUSE, inside the exclusive section. As in redis-server, two pauses have the later end and the stricter
@@ -32,7 +33,7 @@ class Pauses {
     all_until_.store({});
     writes_until_.store({});
   }
-  void pause_for_failover(UnixMillis until) { failover_until_.store(until); }
+  void pause_for_failover(Instant until) { failover_until_.store(until); }
   // Inside the exclusive section, as commands::ClientsHost says.
   bool hold_for_backup(uint64_t client, UnixMillis now, Millis longest) {
     if (lasts(backup_until_, now)) return false;
@@ -50,7 +51,7 @@ class Pauses {
   metrics::PausePart measure(UnixMillis now) const {
     const metrics::PausePart pauses[] = {{"client_pause", "all", (all_until_.load() - now).count()},
                                          {"client_pause", "write", (writes_until_.load() - now).count()},
-                                         {"failover_in_progress", "write", (failover_until_.load() - now).count()}};
+                                         {"failover_in_progress", "write", left_for_failover().count()}};
     for (const metrics::PausePart& pause : pauses) {
       if (pause.millis_left > 0) return pause;
     }
@@ -58,13 +59,18 @@ class Pauses {
   }
 
  private:
+  // A replica may win by this pause, so a jump of the wall clock must not end it.
+  Millis left_for_failover() const {
+    const Instant until = failover_until_.load(std::memory_order_relaxed);
+    return until == Instant() ? Millis(0) : std::chrono::ceil<Millis>(until - monotonic_now());
+  }
   static bool lasts(const std::atomic<UnixMillis>& until, UnixMillis now) {
     return now < until.load(std::memory_order_relaxed);
   }
 
   std::atomic<UnixMillis> all_until_{};
   std::atomic<UnixMillis> writes_until_{};
-  std::atomic<UnixMillis> failover_until_{};
+  std::atomic<Instant> failover_until_{};
   std::atomic<UnixMillis> backup_until_{};
   uint64_t backup_client_ = 0;
   std::atomic<bool> for_shutdown_{false};

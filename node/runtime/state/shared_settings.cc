@@ -1,102 +1,66 @@
-// The last change of each setting wins.
+// One mutex guards all of it. Nobody holds that mutex during a system call that may wait.
 #include "node/runtime/state/shared_settings.h"
 
-#include <algorithm>
-#include <charconv>
-
-#include "node/config/directives.h"
-#include "node/config/live_settings.h"
-
 namespace guccho::runtime {
-namespace {
 
-// `users` is null for none.
-std::string value_in(const SharedSetting& setting, const config::Config& config, const acl::Users* users) {
-  if (const auto name = setting.user()) {
-    const acl::UserRef user = users != nullptr ? users->find(*name) : nullptr;
-    return user ? user->describe() : "";
-  }
-  const config::Directive* directive = config::find_directive(setting.name);
-  return directive != nullptr ? directive->print(*directive, config) : "";
-}
-
-}  // namespace
-
-std::optional<std::string_view> SharedSetting::user() const {
-  if (!name.starts_with(kUserPrefix)) return std::nullopt;
-  return std::string_view(name).substr(kUserPrefix.size());
-}
-
-bool SharedSetting::is_ruled_by_resource(const config::Config& config) const {
-  if (!config.live) return false;
-  if (user()) return config.live->users.contains(std::string(*user()));
-  const auto is_this = [this](const auto& entry) {
-    return config::find_directive(entry.first) == config::find_directive(name);
-  };
-  return std::ranges::any_of(config.live->directives, is_this);
-}
-
-std::vector<std::string> words_of(std::span<const SharedSetting> settings) {
-  std::vector<std::string> words;
-  for (const SharedSetting& setting : settings)
-    words.insert(words.end(), {setting.name, std::to_string(setting.stamp), setting.value});
-  return words;
-}
-
-std::vector<SharedSetting> settings_in(std::span<const std::string_view> words) {
-  std::vector<SharedSetting> settings;
-  for (; words.size() >= 3; words = words.subspan(3)) {
-    SharedSetting setting{.name = std::string(words[0]), .value = std::string(words[2])};
-    std::from_chars(words[1].begin(), words[1].end(), setting.stamp);
-    if (setting.stamp > 0 && setting.stamp < INT64_MAX / 2) settings.push_back(std::move(setting));
-  }
-  return settings;
-}
-
-void SharedSettings::add_newest(std::span<SharedSetting> settings, UnixMillis now) {
+void SharedSettings::change(const std::function<void(settings::Table&)>& changer) {
   std::unique_lock lock(mutex_);
-  const int64_t stamp = newest_ = std::max<int64_t>(now.time_since_epoch().count(), newest_ + 1);
+  changer(table_);
+  has_news_ = true;
   lock.unlock();
-  for (SharedSetting& setting : settings) {
-    setting.stamp = stamp;
-    merge(setting);
-  }
+  wakeup_.notify();
 }
 
-bool SharedSettings::merge(const SharedSetting& setting) {
+bool SharedSettings::take_news() {
   const std::scoped_lock lock(mutex_);
-  SharedSetting& known = by_name_[setting.name];
-  if (std::tie(known.stamp, known.value) >= std::tie(setting.stamp, setting.value)) return false;
-  known = setting;
-  newest_ = std::max(newest_, setting.stamp);
-  if (by_name_.size() > kMaxSettings)
-    by_name_.erase(std::ranges::min_element(by_name_, {}, [](const auto& entry) { return entry.second.stamp; }));
-  return true;
+  return std::exchange(has_news_, false);
 }
 
-std::optional<SharedSetting> SharedSettings::find(const std::string& name) const {
+SharedSettings::Progress SharedSettings::progress() const {
   const std::scoped_lock lock(mutex_);
-  const auto found = by_name_.find(name);
-  return found != by_name_.end() ? std::optional(found->second) : std::nullopt;
+  return progress_;
 }
 
-std::vector<SharedSetting> SharedSettings::in_effect(const config::Config& config, const acl::Users& users) const {
+void SharedSettings::note_saved(settings::Sequence saved, std::string error) {
+  std::unique_lock lock(mutex_);
+  progress_.saved = saved;
+  progress_.save_error = std::move(error);
+  has_news_ = true;
+  wake_watchers(std::move(lock));
+  wakeup_.notify();
+}
+
+std::vector<SharedSettings::Receipt> SharedSettings::receipts() const {
   const std::scoped_lock lock(mutex_);
-  std::vector<SharedSetting> settings;
-  for (const auto& [name, setting] : by_name_) {
-    if (setting.value == value_in(setting, config, &users) && !setting.is_ruled_by_resource(config))
-      settings.push_back(setting);
-  }
-  return settings;
+  return receipts_;
 }
 
-std::vector<std::string> SharedSettings::names_to_show(const config::Config& config, const acl::Users& users) const {
-  static const config::Config defaults;
-  std::vector<std::string> names;
-  for (const SharedSetting& setting : in_effect(config, users)) {
-    if (setting.value != value_in(setting, defaults, nullptr)) names.push_back(setting.name);
-  }
-  return names;
+void SharedSettings::note_receipts(std::vector<Receipt> receipts) {
+  std::unique_lock lock(mutex_);
+  if (receipts == receipts_) return;
+  receipts_ = std::move(receipts);
+  wake_watchers(std::move(lock));
+}
+
+void SharedSettings::watch_progress(std::function<void()> wake) {
+  const std::scoped_lock lock(mutex_);
+  watchers_.push_back(std::move(wake));
+}
+
+void SharedSettings::wake_watchers(std::unique_lock<std::mutex> lock) {
+  const std::vector<std::function<void()>> watchers = std::exchange(watchers_, {});
+  lock.unlock();
+  for (const auto& wake : watchers) wake();
+}
+
+std::vector<NodeId> SharedSettings::differing_members() const {
+  const std::scoped_lock lock(mutex_);
+  return differing_members_;
+}
+
+void SharedSettings::set_differing_members(std::vector<NodeId> members) {
+  const std::scoped_lock lock(mutex_);
+  differing_members_ = std::move(members);
 }
 
 }  // namespace guccho::runtime

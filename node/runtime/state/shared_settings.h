@@ -1,56 +1,71 @@
-// The directives and users that clients have set for the whole cluster, through any router port. Any thread.
-//
-// They are only in memory, as on one server. A node that starts copies them from the others (settings_copier.h).
+// The table of shared settings (node/settings), and how far its changes have come. Any thread.
 #pragma once
 
-#include <map>
+#include <functional>
 #include <mutex>
-#include <optional>
-#include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
-#include "node/acl/users.h"
-#include "node/base/time.h"
-#include "node/config/config.h"
+#include "node/base/wakeup.h"
+#include "node/settings/table.h"
 
 namespace guccho::runtime {
 
-struct SharedSetting {
-  static constexpr std::string_view kUserPrefix = "user ";
-
-  std::string name;   // of a directive, or the prefix and a user's name
-  int64_t stamp = 0;  // the greater one wins
-  std::string value;  // as CONFIG GET or ACL LIST shows it. A deleted user has none
-
-  std::optional<std::string_view> user() const;
-  // Whether the operator's resource says otherwise.
-  bool is_ruled_by_resource(const config::Config& config) const;
-};
-
-// Three words for each.
-std::vector<std::string> words_of(std::span<const SharedSetting> settings);
-std::vector<SharedSetting> settings_in(std::span<const std::string_view> words);
-
 class SharedSettings {
  public:
-  // Beyond it the oldest setting is forgotten, so a new node lacks it.
-  static constexpr size_t kMaxSettings = 4096;
+  struct Progress {
+    settings::Sequence saved = 0;
+    std::string save_error;  // of the last attempt
+  };
+  // Of a member that shares settings and is not suspected.
+  struct Receipt {
+    NodeId member;
+    settings::Sequence through = 0;
+    uint64_t refusals = 0;  // its digest
+    friend bool operator==(const Receipt&, const Receipt&) = default;
+  };
 
-  // Gives them a stamp above all that this node knows, whatever its clock says.
-  void add_newest(std::span<SharedSetting> settings, UnixMillis now);
-  // False: this node has a newer one.
-  bool merge(const SharedSetting& setting);
-  std::optional<SharedSetting> find(const std::string& name) const;
-  // Those that this node has now. A later change on the cluster port, by ACL LOAD or by the resource ends a setting.
-  std::vector<SharedSetting> in_effect(const config::Config& config, const acl::Users& users) const;
-  // Of these, without deleted users and directives that are back at their default.
-  std::vector<std::string> names_to_show(const config::Config& config, const acl::Users& users) const;
+  template <class Read>
+  auto read(const Read& reader) const {
+    const std::scoped_lock lock(mutex_);
+    return reader(table_);
+  }
+  // The control thread then has the change saved, applied and sent.
+  void change(const std::function<void(settings::Table&)>& changer);
+  // For the control thread, which need not wake itself.
+  template <class Use>
+  auto use(const Use& user) {
+    const std::scoped_lock lock(mutex_);
+    return user(table_);
+  }
+
+  Progress progress() const;
+  void note_saved(settings::Sequence saved, std::string error);
+  std::vector<Receipt> receipts() const;
+  void note_receipts(std::vector<Receipt> receipts);
+  // Calls `wake` once, on any thread, when the progress or a receipt next changes.
+  void watch_progress(std::function<void()> wake);
+
+  // The members whose directives or users have differed from this node's for some seconds.
+  std::vector<NodeId> differing_members() const;
+  void set_differing_members(std::vector<NodeId> members);
+
+  Wakeup& wakeup() { return wakeup_; }
+  // Whether the table or the progress has changed since the last call.
+  bool take_news();
 
  private:
+  void wake_watchers(std::unique_lock<std::mutex> lock);
+
   mutable std::mutex mutex_;
-  std::map<std::string, SharedSetting> by_name_;
-  int64_t newest_ = 0;
+  settings::Table table_;
+  Progress progress_;
+  std::vector<Receipt> receipts_;
+  std::vector<std::function<void()>> watchers_;
+  std::vector<NodeId> differing_members_;
+  bool has_news_ = false;
+  Wakeup wakeup_;
 };
 
 }  // namespace guccho::runtime

@@ -17,6 +17,7 @@ acl::Users default_users(const config::Config& config) {
 
 NodeState::NodeState(const config::Config& config, WorkerHost& node)
     : host(node),
+      may_be_lone(!config.cluster_enabled),
       locks([this](const locks::Waiter& waiter) {
         Worker& worker = workers.at(waiter.worker);
         worker.post([&worker, client = waiter.client] { worker.wake_at_lock(client); });
@@ -107,7 +108,7 @@ void NodeState::take_role(const cluster::View& view, const routing::RouteTable& 
 // one, they could take the slots for unchanged after these have left again.
 void NodeState::log_summary(WorkerState& worker) {
   // A starting node has no replication ID of its own yet, so a replica could take the record for one that it has.
-  if (!log.active() || loading() || worker.view().lacks_valid_data() || pauses.is_for_failover(wall_now())) return;
+  if (!log.active() || loading() || worker.view().lacks_valid_data() || pauses.is_for_failover()) return;
   const std::string summary =
       outcomes.with([](auto& state) { return state.kept.is_summary_due() ? state.kept.take_summary() : ""; });
   if (summary.empty()) return;
@@ -118,7 +119,7 @@ void NodeState::log_summary(WorkerState& worker) {
 
 bool NodeState::is_epoch_record_due(const cluster::View& view) const {
   const cluster::NodeView& self = view.self();
-  return self.is_primary() && self.slot_count != 0 && view.cluster_ok && !pauses.is_for_failover(wall_now()) &&
+  return self.is_primary() && self.slot_count != 0 && view.cluster_ok && !pauses.is_for_failover() &&
          log_history.is_news({self.config_epoch, view.root});
 }
 
@@ -133,7 +134,9 @@ void NodeState::log_epoch(const cluster::View& view) {
 }
 
 void NodeState::notice_absence() {
-  const std::optional<cluster::WasAbsent> absence = fence.overdue(monotonic_now());
+  const Instant now = monotonic_now();
+  fence.check_lease(now);
+  const std::optional<cluster::WasAbsent> absence = fence.overdue(now);
   // Peers suspect a node after the whole timeout. Half of it is far from that, and far above a busy turn.
   if (!absence || absence->duration <= config()->cluster_node_timeout / 2) return;
   if (shutdown.is_stopping() || !routes.current().first->is_primary || !fence.raise(*absence)) return;

@@ -91,13 +91,14 @@ class NodeState {
   void log_epoch(const cluster::View& view);
   // How often this node has become a primary.
   uint64_t term() const { return term_.load(); }
-  // Raises the fence if the control thread is so late that peers may suspect this node.
+  // Raises the fence if the control thread is so late that peers may suspect this node, or if the lease has ended.
   void notice_absence();
   // Whether some script was seen to touch keys of several workers: only then are scripts looked up before they run.
   bool has_far_scripts() const { return far_scripts_.load(std::memory_order_relaxed); }
   void note_far_script() { far_scripts_.store(true, std::memory_order_relaxed); }
 
   WorkerHost& host;
+  const bool may_be_lone;  // the node started without `cluster-enabled yes`
   Pauses pauses;
   SlotHold slot_hold;
   SharedLocks locks;

@@ -13,16 +13,13 @@ uint8_t bit_of(store::Feature feature) {
   return static_cast<uint8_t>(1U << std::to_underlying(feature));
 }
 
-bool is_known_to_lack(const cluster::PeerVersion& version, store::Feature feature) {
-  if (feature == store::Feature::kBloomOrSuggestions) return version.lacks_bloom_filters();
-  return feature == store::Feature::kJson && version.is_known() && !version.knows_histories();
-}
-
-// A member counts while its link is down too, since it would be refused on its return.
+// A member counts while its link is down too, since it would be refused on its return. Only its link tells whether
+// another server knows fields that expire.
 bool has_replica_without(store::Feature feature, const cluster::View& view) {
-  return std::ranges::any_of(view.nodes, [feature](const cluster::NodeView& node) {
-    return node.primary == 0 && is_known_to_lack(node.version, feature);
-  });
+  const auto is_other_replica = [](const cluster::NodeView& node) {
+    return node.primary == 0 && node.is_other_server();
+  };
+  return feature != store::Feature::kFieldExpiry && std::ranges::any_of(view.nodes, is_other_replica);
 }
 
 }  // namespace
@@ -41,9 +38,8 @@ bool ReplicaGate::is_closed(store::Feature feature) const {
 }
 
 std::string_view ReplicaGate::refusal_for(store::Feature feature) {
-  if (feature == store::Feature::kJson) return "ERR JsonUnknown: a replica of this shard is not Guccho 0.4.0 or later";
-  if (feature == store::Feature::kBloomOrSuggestions)
-    return "ERR TypeUnknown: a replica of this shard is not Guccho 0.5.0 or later";
+  if (feature == store::Feature::kJson) return "ERR JsonUnknown: a replica of this shard is not Guccho";
+  if (feature == store::Feature::kBloomOrSuggestions) return "ERR TypeUnknown: a replica of this shard is not Guccho";
   return "ERR FieldExpiryUnknown: a replica of this shard did not say that it knows fields that expire (for Redis 7.4, "
          "set repl-assume-field-expiry)";
 }

@@ -87,6 +87,7 @@ void Worker::join() {
 }
 
 bool Worker::push_batch(std::unique_ptr<dataset::Batch>& batch) {
+  if (apply_in_borrowed_turn(*batch)) return true;
   batch->count_memory();
   if (!applies_.push(batch)) return false;
   wake();
@@ -195,7 +196,7 @@ void Worker::turn(Millis longest_sleep) {
   uint64_t start = 0;
   bool woken = false;
   const Millis timeout = mailbox_.begin_sleep(std::min(longest_sleep, sleep_time(parks)));
-  const bool lends = count_ > 1 && timeout != Millis(0);
+  const bool lends = timeout != Millis(0);
   if (lends) sleep_lock_.set_asleep(true);
   // The handlers of sockets run inside wait_then().
   const int events = poller_.wait_then(timeout, [&] {

@@ -86,6 +86,8 @@ class Worker final : public WorkerState, public migration::Worker, public datase
   void post(std::function<void()> work) override { mailbox_.post(std::move(work)); }
   bool push_batch(std::unique_ptr<dataset::Batch>& batch) override;
   uint64_t applied_batches() const override { return applied_batches_.load(std::memory_order_acquire); }
+  // The AOF or a replica has more of the log. The caller itself may write to so many connections, which are deducted.
+  void send_released_replies(size_t& connections_left);
 
   // ---- this worker's thread, a borrower of its sleep lock, or anybody inside the exclusive section ----
   UnixMillis now() const override { return clock_.now; }
@@ -152,6 +154,9 @@ class Worker final : public WorkerState, public migration::Worker, public datase
   void serve_while_busy(Millis timeout) override;
   void end_absence();
   void take_applies();
+  std::unique_lock<std::mutex> begin_borrowed_turn();
+  void end_borrowed_turn(uint64_t start);
+  bool apply_in_borrowed_turn(dataset::Batch& batch);
   void commit_turn();
   void measure_turn(uint64_t start);
   void periodic();

@@ -43,6 +43,11 @@ void Workers::wake_all() {
   for (auto& w : workers_) w->wake();
 }
 
+void Workers::send_released_replies() {
+  size_t connections_left = 16;  // more replies leave sooner if the workers send them side by side
+  for (auto& w : workers_) w->send_released_replies(connections_left);
+}
+
 void Workers::post_to(uint16_t worker, std::function<void()> work) const {
   at(worker).post(std::move(work));
 }

@@ -32,6 +32,8 @@ class Workers final : public commands::DataHost {
   const std::vector<std::unique_ptr<Worker>>& all() const { return workers_; }
   uint16_t owner_of(Slot slot) const { return static_cast<uint16_t>(slot.value % count_); }
   void wake_all();
+  // The AOF or a replica has more of the log.
+  void send_released_replies();
   void post_to(uint16_t worker, std::function<void()> work) const;
   // Runs `work` on that worker's thread, unless the client is gone by then.
   void post_to_client(uint16_t worker, uint64_t client, std::function<void(Connection&)> work) const;

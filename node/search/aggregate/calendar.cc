@@ -1,10 +1,9 @@
-// Converts and prints times. The C library's functions would depend on the process's locale and time zone.
+// Converts times by <chrono> and prints them by strftime_l(), whatever the locale and time zone of the process.
 #include "node/search/aggregate/calendar.h"
 
-#include <fmt/core.h>
-
-#include <algorithm>
 #include <chrono>
+#include <clocale>
+#include <ctime>
 
 namespace guccho::search::aggregate {
 namespace {
@@ -12,71 +11,25 @@ namespace {
 constexpr double kStartOfYear0 = -62'167'219'200;
 constexpr double kStartOfYear10000 = 253'402'300'800;
 
-struct Shorthand {
-  char letter;
-  std::string_view format;
-};
-
-constexpr Shorthand kShorthands[] = {
-    {'c', "%a %b %e %H:%M:%S %Y"},
-    {'D', "%m/%d/%y"},
-    {'F', "%Y-%m-%d"},
-    {'h', "%b"},
-    {'n', "\n"},
-    {'r', "%I:%M:%S %p"},
-    {'R', "%H:%M"},
-    {'t', "\t"},
-    {'T', "%H:%M:%S"},
-    {'x', "%m/%d/%y"},
-    {'X', "%H:%M:%S"},
-};
-
-int days_since_monday(const CivilTime& time) {
-  return (time.weekday + 6) % 7;
-}
-
-// In ISO 8601, a week belongs to the year of its Thursday.
-CivilTime thursday_of_week(CivilTime time) {
-  time.day += 3 - days_since_monday(time);
-  return CivilTime::at(static_cast<double>(time.unix_seconds())).value_or(time);
-}
-
-std::string two_digits(int number) {
-  return fmt::format("{:02}", number);
-}
+// These are the conversions of the manual. strftime_l() would copy an unknown one and report no error.
+constexpr std::string_view kConversions = "aAbBcCdDeFGhHIjmMnprRStTuUVwWxXyYzZ%";
 
 std::optional<std::string> print_conversion(const CivilTime& time, char letter) {
-  // clang-format off
-  switch (letter) {
-    case 'Y': return std::to_string(time.year);
-    case 'C': return two_digits(time.year / 100);
-    case 'y': return two_digits(time.year % 100);
-    case 'm': return two_digits(time.month);
-    case 'B': return std::string(kMonthNames[time.month - 1]);
-    case 'b': return std::string(kMonthNames[time.month - 1].substr(0, 3));
-    case 'd': return two_digits(time.day);
-    case 'e': return fmt::format("{:2}", time.day);
-    case 'j': return fmt::format("{:03}", time.day_of_year + 1);
-    case 'A': return std::string(kWeekdayNames[time.weekday]);
-    case 'a': return std::string(kWeekdayNames[time.weekday].substr(0, 3));
-    case 'u': return std::to_string(days_since_monday(time) + 1);
-    case 'w': return std::to_string(time.weekday);
-    case 'U': return two_digits((time.day_of_year + 7 - time.weekday) / 7);
-    case 'W': return two_digits((time.day_of_year + 7 - days_since_monday(time)) / 7);
-    case 'V': return two_digits(thursday_of_week(time).day_of_year / 7 + 1);
-    case 'G': return std::to_string(thursday_of_week(time).year);
-    case 'H': return two_digits(time.hour);
-    case 'I': return two_digits((time.hour + 11) % 12 + 1);
-    case 'p': return time.hour < 12 ? "AM" : "PM";
-    case 'M': return two_digits(time.minute);
-    case 'S': return two_digits(time.second);
-    case 's': return std::to_string(time.unix_seconds());
-    case 'z': return "+0000";
-    case 'Z': return "GMT";
-    case '%': return "%";
-    default: return std::nullopt;
-  }
-  // clang-format on
+  if (letter == 's') return std::to_string(time.unix_seconds());  // strftime_l() would use the local time zone
+  if (!kConversions.contains(letter)) return std::nullopt;
+  static auto* const c_locale = newlocale(LC_ALL_MASK, "C", nullptr);
+  const std::tm fields{.tm_sec = time.second,
+                       .tm_min = time.minute,
+                       .tm_hour = time.hour,
+                       .tm_mday = time.day,
+                       .tm_mon = time.month - 1,
+                       .tm_year = time.year - 1900,
+                       .tm_wday = time.weekday,
+                       .tm_yday = time.day_of_year,
+                       .tm_zone = "GMT"};
+  const char format[] = {'%', letter, '\0'};
+  char text[32];  // %c is the longest, with 24 bytes
+  return std::string(text, strftime_l(text, sizeof text, format, &fields, c_locale));
 }
 
 }  // namespace
@@ -106,24 +59,12 @@ int64_t CivilTime::unix_seconds() const {
   return ((days * 24 + hour) * 60 + minute) * 60 + second;
 }
 
-std::string expand_time_format(std::string_view format) {
-  std::string out;
-  while (!format.empty()) {
-    const std::string_view item = format.substr(0, format.front() == '%' ? 2 : 1);
-    const auto* shorthand = std::ranges::find(kShorthands, item.back(), &Shorthand::letter);
-    out += item.size() == 2 && shorthand != std::end(kShorthands) ? shorthand->format : item;
-    format.remove_prefix(item.size());
-  }
-  return out;
-}
-
 std::optional<std::string> format_time(const CivilTime& time, std::string_view format) {
-  const std::string expanded = expand_time_format(format);
   std::string out;
-  for (size_t i = 0; i < expanded.size(); ++i) {
-    if (expanded[i] != '%') {
-      out.push_back(expanded[i]);
-    } else if (const std::optional<std::string> text = print_conversion(time, expanded[++i])) {
+  for (size_t i = 0; i < format.size(); ++i) {
+    if (format[i] != '%') {
+      out.push_back(format[i]);
+    } else if (const auto text = ++i < format.size() ? print_conversion(time, format[i]) : std::nullopt) {
       out += *text;
     } else {
       return std::nullopt;

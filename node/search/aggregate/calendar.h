@@ -30,13 +30,4 @@ std::optional<std::string> format_time(const CivilTime& time, std::string_view f
 // Returns Unix seconds, or nullopt if the start of `text` does not fit the format.
 std::optional<int64_t> parse_time(std::string_view text, std::string_view format);
 
-// Replaces conversions such as %F by those that they stand for.
-std::string expand_time_format(std::string_view format);
-
-inline constexpr std::string_view kMonthNames[] = {"January",   "February", "March",    "April",
-                                                   "May",       "June",     "July",     "August",
-                                                   "September", "October",  "November", "December"};
-inline constexpr std::string_view kWeekdayNames[] = {"Sunday",   "Monday", "Tuesday", "Wednesday",
-                                                     "Thursday", "Friday", "Saturday"};
-
 }  // namespace guccho::search::aggregate

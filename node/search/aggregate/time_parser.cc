@@ -1,4 +1,5 @@
-// Reads a time from a text, as strptime does.
+// Reads a time from a text in a format of strptime. The libraries return a wrong time where this returns none: strptime
+// reads "2024-01-45" as 4 January, and it and Abseil read each zone name as UTC.
 #include <algorithm>
 #include <charconv>
 
@@ -7,6 +8,42 @@
 
 namespace guccho::search::aggregate {
 namespace {
+
+constexpr std::string_view kMonthNames[] = {"January", "February", "March",     "April",   "May",      "June",
+                                            "July",    "August",   "September", "October", "November", "December"};
+constexpr std::string_view kWeekdayNames[] = {"Sunday",   "Monday", "Tuesday", "Wednesday",
+                                              "Thursday", "Friday", "Saturday"};
+
+struct Shorthand {
+  char letter;
+  std::string_view format;
+};
+
+constexpr Shorthand kShorthands[] = {
+    {'c', "%a %b %e %H:%M:%S %Y"},
+    {'D', "%m/%d/%y"},
+    {'F', "%Y-%m-%d"},
+    {'h', "%b"},
+    {'n', "\n"},
+    {'r', "%I:%M:%S %p"},
+    {'R', "%H:%M"},
+    {'t', "\t"},
+    {'T', "%H:%M:%S"},
+    {'x', "%m/%d/%y"},
+    {'X', "%H:%M:%S"},
+};
+
+// Replaces conversions such as %F by those that they stand for.
+std::string expand_time_format(std::string_view format) {
+  std::string out;
+  while (!format.empty()) {
+    const std::string_view item = format.substr(0, format.front() == '%' ? 2 : 1);
+    const auto* shorthand = std::ranges::find(kShorthands, item.back(), &Shorthand::letter);
+    out += item.size() == 2 && shorthand != std::end(kShorthands) ? shorthand->format : item;
+    format.remove_prefix(item.size());
+  }
+  return out;
+}
 
 class TimeParser {
  public:

@@ -75,8 +75,6 @@ struct Definition {
   std::vector<Field> fields;
 
   Accents accents() const { return folds_accents ? Accents::kFold : Accents::kKeep; }
-  // Release 0.4.0 cannot read such a definition.
-  bool needs_release_0_5() const { return folds_accents || language == "chinese"; }
   std::optional<size_t> find(std::string_view field_name) const {
     for (size_t i = 0; i < fields.size(); ++i) {
       if (fields[i].name == field_name) return i;

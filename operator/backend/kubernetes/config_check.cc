@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include <array>
 #include <charconv>
 
 #include "node/base/version.h"
@@ -16,34 +15,6 @@
 
 namespace guccho::ops::kubernetes {
 namespace {
-
-// Directives that nodes of an earlier release refuse, each with the release that added it.
-constexpr std::array<std::pair<const char*, const char*>, 25> kLaterDirectives = {
-    {{"await-data", "0.2.0"},
-     {"router-retry-writes", "0.2.0"},
-     {"router-span-primaries", "0.2.0"},
-     {"memory-limit", "0.2.0"},
-     {"live-settings-file", "0.2.0"},
-     {"cluster-announce-machine", "0.3.0"},
-     {"cluster-voters", "0.3.0"},
-     {"pipeline-order", "0.3.0"},
-     {"router-atomic-commands", "0.4.0"},
-     {"search-timeout", "0.4.0"},
-     {"search-default-dialect", "0.4.0"},
-     {"metrics-key-names", "0.4.0"},
-     {"sentinel-names", "0.4.0"},
-     {"sentinel-host", "0.4.0"},
-     {"sentinel-port", "0.4.0"},
-     {"sentinel-password", "0.4.0"},
-     {"set-aside-copies", "0.4.0"},
-     {"set-aside-max-age", "0.4.0"},
-     {"set-aside-max-bytes", "0.5.0"},
-     {"aof-load-wrong-checksum", "0.5.0"},
-     {"bf-error-rate", "0.5.0"},
-     {"bf-initial-size", "0.5.0"},
-     {"bf-expansion-factor", "0.5.0"},
-     {"search-max-results", "0.5.0"},
-     {"search-max-document-text", "0.5.0"}}};
 
 // Nothing: the release of spec.image is not known.
 std::optional<VersionNumbers> release_of_nodes(const RedisCluster& cluster) {
@@ -83,10 +54,6 @@ std::optional<ConfigProblem> config_problem(const RedisCluster& cluster) {
   if (cluster.spec.ports.reader && std::ranges::count(cluster.spec.listeners, "ro", &ListenerSpec::name) != 0)
     return ConfigProblem{"spec.ports.reader: the listener 'ro' has the name of its Service, so rename that listener"};
   const auto release = release_of_nodes(cluster);
-  for (const auto& [name, since] : kLaterDirectives) {
-    if (!release || *release >= *version_numbers(since) || !cluster.spec.config.contains(name)) continue;
-    return ConfigProblem{fmt::format("spec.config.{}: nodes before {} lack it, so raise spec.version", name, since)};
-  }
   const std::string text = config_secret(cluster, "")["stringData"][kConfigFile];
   // The only other file is the one with the password.
   const auto read = [&](const std::string& path) -> Result<std::string> { return path == kConfigFile ? text : ""; };

@@ -9,8 +9,6 @@
 namespace guccho::ops::kubernetes {
 
 std::string to_base64(std::string_view bytes);
-// Nothing for what is no base64.
-std::optional<std::string> from_base64(std::string_view text);
 
 // `stringData` as `data`, which is how the API server stores and shows it.
 nlohmann::json as_stored(nlohmann::json secret);

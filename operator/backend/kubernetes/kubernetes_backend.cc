@@ -12,6 +12,7 @@
 #include "operator/backend/kubernetes/json_path.h"
 #include "operator/backend/kubernetes/metadata.h"
 #include "operator/backend/kubernetes/naming.h"
+#include "operator/backend/kubernetes/pods.h"
 #include "operator/backend/kubernetes/rendering.h"
 #include "operator/backend/kubernetes/resizer.h"
 #include "operator/backend/kubernetes/resizing.h"
@@ -26,7 +27,6 @@
 #include "operator/backend/kubernetes/upkeep/stateful_sets.h"
 #include "operator/backend/kubernetes/volumes.h"
 #include "operator/model/refused_field.h"
-#include "operator/model/releases.h"
 #include "operator/model/render.h"
 
 namespace guccho::ops::kubernetes {
@@ -234,6 +234,10 @@ Result<World> KubernetesBackend::observe(const RedisCluster& cluster, const Call
   basis->read_credentials(cluster, labelled);
   world.credentials = basis->credentials;
   world.lacks_owners = cluster.status.ownerless && lacks_owners(labelled, cluster);
+  for (const auto& [place, pod] : labelled.pods) {
+    if (is_for_old_release(*pod)) world.old_pods.insert(place);
+  }
+  for (const auto& [shard, set] : labelled.sets) world.has_old_template |= is_for_old_release(template_of(*set));
   if (options_.transfer_news) world.transfers = options_.transfer_news(cluster);
   Upkeep upkeep({client_, store_, user_secrets_, platform_, options_}, cluster, labelled, basis->memory, call);
   basis->resizer.observe(upkeep, world);
@@ -252,6 +256,21 @@ Result<World> KubernetesBackend::observe(const RedisCluster& cluster, const Call
     if (selected) world.troubles.push_back(*selected);
   }
   return world;
+}
+
+void KubernetesBackend::take_charge(const RedisCluster& cluster, const CallContext&) {
+  if (options_.admit_to_transfers) options_.admit_to_transfers(cluster);
+}
+
+Answer KubernetesBackend::restore_owners(const RedisCluster& cluster, const CallContext& call) {
+  // The claims of a paused cluster get their owner from keep_protection() too.
+  RedisCluster paused = cluster;
+  paused.spec.paused = true;
+  const ClusterObjects objects = objects_of(copies_, cluster);
+  UpkeepMemory memory;
+  Upkeep upkeep({client_, store_, user_secrets_, platform_, options_}, paused, objects, memory, call);
+  keep_protection(upkeep);
+  return upkeep.answer().ok() && upkeep.troubles().empty() ? Answer::accepted() : failure_of(upkeep);
 }
 
 // Each StatefulSet then has a version that no earlier operator has seen, so that its acts are conflicts.
@@ -405,7 +424,7 @@ Answer KubernetesBackend::give_revision(Upkeep& upkeep, Basis& basis, int shard,
   const RedisCluster& source = *found;
   if (const auto refusal = refusal_of_source(upkeep, source)) return Answer::refused(refusal->message);
   const SettingsMemory& settings = basis.memory.settings;
-  if (has_live_settings(source) && settings.read_in && !settings.record) {
+  if (settings.read_in && !settings.record) {
     // A shard of a running cluster gets an earlier revision meanwhile.
     const std::string why = "the first live settings are not stored yet";
     return upkeep.objects.sets.empty() && upkeep.cluster.status.nodes.empty() ? Answer::conflict(why)

@@ -27,6 +27,8 @@ class KubernetesBackend final : public Backend {
                     const KubernetesOptions& options = {});
 
   Result<World> observe(const RedisCluster& cluster, const CallContext& call) override;
+  void take_charge(const RedisCluster& cluster, const CallContext& call) override;
+  Answer restore_owners(const RedisCluster& cluster, const CallContext& call) override;
   Answer accept_term(const RedisCluster& cluster, FencingTerm term, const CallContext& call) override;
   // Calls the API server only when the resource or one of its objects changed, or a trouble stands. For a paused
   // cluster it only renews certificates.

@@ -20,6 +20,8 @@ struct KubernetesOptions {
   Millis pod_patience{2'000};
   // Null: no Jobs are run.
   std::function<TransferNews(const RedisCluster&)> transfer_news = nullptr;
+  // Lets the Jobs of this cluster be run.
+  std::function<void(const RedisCluster&)> admit_to_transfers = nullptr;
 };
 
 }  // namespace guccho::ops::kubernetes

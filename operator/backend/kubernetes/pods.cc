@@ -12,7 +12,6 @@
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/rendering.h"
 #include "operator/backend/kubernetes/volumes.h"
-#include "operator/model/releases.h"
 #include "operator/model/render.h"
 
 namespace guccho::ops::kubernetes {
@@ -37,17 +36,13 @@ int grace_period(const RedisCluster& cluster) {
   return std::max(kShortestGracePeriod, shutdown + linger_seconds(cluster) + 5) + saving;
 }
 
-json environment(const RedisCluster& cluster) {
+json environment() {
   const auto field = [](const char* name, const char* path) {
     return json{{"name", name}, {"valueFrom", {{"fieldRef", {{"apiVersion", "v1"}, {"fieldPath", path}}}}}};
   };
-  json out = json::array(
-      {field("POD_IP", "status.podIP"), field("POD_NAME", "metadata.name"), field("GUCCHO_INSTANCE", "metadata.uid")});
-  if (runs_at_least(cluster, kFirstSitedRelease)) {
-    out.push_back(field("POD_NAMESPACE", "metadata.namespace"));
-    out.push_back({{"name", "GUCCHO_SITE_FILE"}, {"value", fmt::format("{}/ca.crt", kSitePath)}});
-  }
-  return out;
+  return json::array({field("POD_IP", "status.podIP"), field("POD_NAME", "metadata.name"),
+                      field("GUCCHO_INSTANCE", "metadata.uid"), field("POD_NAMESPACE", "metadata.namespace"),
+                      json{{"name", "GUCCHO_SITE_FILE"}, {"value", fmt::format("{}/ca.crt", kSitePath)}}});
 }
 
 json ports() {
@@ -84,13 +79,10 @@ json quantities(const ResourcesSpec& resources) {
 json container(const RedisCluster& cluster) {
   const RedisClusterSpec& spec = cluster.spec;
   // A pod may be restored into another namespace.
-  const bool has_site = runs_at_least(cluster, kFirstSitedRelease);
-  const std::string host_name =
-      pod_host(has_site ? ObjectKey{"$(POD_NAMESPACE)", cluster.key.name} : cluster.key, "$(POD_NAME)");
-  json mounts = {mount("data", kDataPath, false), mount("config", kConfigPath, true), mount("auth", kAuthPath, true),
-                 mount("admin", kAdminPath, true)};
-  if (has_live_settings(cluster)) mounts.push_back(mount("live", kSettingsPath, true));
-  if (has_site) mounts.push_back(mount("site", kSitePath, true));
+  const std::string host_name = pod_host({"$(POD_NAMESPACE)", cluster.key.name}, "$(POD_NAME)");
+  const json mounts = {mount("data", kDataPath, false),    mount("config", kConfigPath, true),
+                       mount("auth", kAuthPath, true),     mount("admin", kAdminPath, true),
+                       mount("live", kSettingsPath, true), mount("site", kSitePath, true)};
   return {
       {"name", "node"},
       {"image", spec.image.empty() ? cluster.status.image : spec.image},
@@ -99,7 +91,7 @@ json container(const RedisCluster& cluster) {
       {"args",
        {fmt::format("{}/{}", kConfigPath, kConfigFile), "--cluster-announce-ip", "$(POD_IP)",
         "--cluster-announce-hostname", host_name}},
-      {"env", environment(cluster)},
+      {"env", environment()},
       {"ports", ports()},
       {"resources", quantities(spec.resources)},
       // To kill a primary costs what only its memory holds, so that only one that is stuck for a minute is.
@@ -121,17 +113,13 @@ json volumes(const RedisCluster& cluster, const std::string& revision, PodUser u
   json out =
       json::array({from_secret("config", config_secret_name(name, revision)),
                    from_secret("auth", nodes_auth_secret(cluster)), from_secret("admin", nodes_admin_secret(cluster))});
-  if (has_live_settings(cluster)) {
-    // The Secret also has the keys of the authorities, which stay out of the pods.
-    json live = from_secret("live", settings_secret_name(name));
-    live["secret"]["items"].push_back({{"key", kSettingsFile}, {"path", kSettingsFile}});
-    for (const char* file : kNodeTlsFiles) live["secret"]["items"].push_back({{"key", file}, {"path", file}});
-    out.push_back(std::move(live));
-  }
-  if (runs_at_least(cluster, kFirstSitedRelease)) {
-    // Kubernetes puts its own CA into each namespace, and puts it back after a restore.
-    out.push_back({{"name", "site"}, {"configMap", {{"name", "kube-root-ca.crt"}, {"optional", true}}}});
-  }
+  // The Secret also has the keys of the authorities, which stay out of the pods.
+  json live = from_secret("live", settings_secret_name(name));
+  live["secret"]["items"].push_back({{"key", kSettingsFile}, {"path", kSettingsFile}});
+  for (const char* file : kNodeTlsFiles) live["secret"]["items"].push_back({{"key", file}, {"path", file}});
+  out.push_back(std::move(live));
+  // Kubernetes puts its own CA into each namespace, and puts it back after a restore.
+  out.push_back({{"name", "site"}, {"configMap", {{"name", "kube-root-ca.crt"}, {"optional", true}}}});
   if (cluster.spec.persistence.storage.size.empty())
     out.insert(out.begin(), json{{"name", "data"}, {"emptyDir", json::object()}});
   return out;
@@ -192,14 +180,21 @@ json pod_spec(const RedisCluster& cluster, int shard, const std::string& revisio
 int linger_seconds(const RedisCluster& cluster) {
   constexpr int kLongest = std::numeric_limits<int>::max() / 4;
   const auto given = cluster.spec.config.find("shutdown-linger");
-  // The pods of an earlier release were made without the user's value, and an operator's upgrade must not change them.
-  if (given == cluster.spec.config.end() || !runs_at_least(cluster, kFirstHealingRelease)) return kLingerSeconds;
+  if (given == cluster.spec.config.end()) return kLingerSeconds;
   const auto words = split_line(given->second);
   if (!words || words->size() != 1) return kLingerSeconds;
   const std::string& text = words->front();
   int seconds = kLingerSeconds;
   std::from_chars(text.data(), text.data() + text.size(), seconds);
   return std::clamp(seconds, 0, kLongest);
+}
+
+bool is_for_old_release(const json& pod) {
+  const json& all = member_at(pod, {"spec", "volumes"});
+  const auto has = [&](std::string_view name) {
+    return std::any_of(all.begin(), all.end(), [&](const json& volume) { return string_at(volume, {"name"}) == name; });
+  };
+  return has("auth") && !has("site");
 }
 
 json node_resources_of(const RedisClusterSpec& spec) {

@@ -21,7 +21,7 @@ inline constexpr const char* kSettingsFile = "settings";
 inline constexpr std::array<const char*, 3> kNodeTlsFiles = {"node.crt", "node.key", "node-ca.crt"};
 inline constexpr const char* kConfigFile = "node.conf";
 inline constexpr const char* kAuthFile = "auth.conf";
-// Beside kAuthFile. No patch removes a key, so the seed outlasts a lost record and an older operator.
+// Beside kAuthFile. No patch removes a key, so the seed outlasts a lost record.
 inline constexpr const char* kHashSeedFile = "hash-seed.conf";
 
 // A pod under the rules of `restricted` must name its user.
@@ -35,5 +35,8 @@ int linger_seconds(const RedisCluster& cluster);
 nlohmann::json labels_of(const RedisCluster& cluster);
 // With the cluster as its owner.
 nlohmann::json metadata_of(const RedisCluster& cluster, const std::string& name);
+
+// Whether this pod or pod template was rendered for a release before kOldestRelease. Those lack the volume `site`.
+bool is_for_old_release(const json& pod);
 
 }  // namespace guccho::ops::kubernetes

@@ -8,7 +8,6 @@
 #include "node/base/words.h"
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/pods.h"
-#include "operator/model/releases.h"
 #include "operator/model/render.h"
 #include "operator/settings/record.h"
 
@@ -72,8 +71,7 @@ Directives own_directives(const RedisCluster& cluster) {
   line("metrics-port", std::to_string(kMetricsPort));
   line("health-port", std::to_string(kHealthPort));
   // Its default place is on the volume, which may come back with another owner.
-  if (runs_at_least(cluster, kFirstSitedRelease) && !cluster.spec.config.contains("admin-socket"))
-    line("admin-socket", "");
+  if (!cluster.spec.config.contains("admin-socket")) line("admin-socket", "");
   line("admin-port", std::to_string(kAdminPort));
   line("admin-tls-cert-file", fmt::format("{}/tls.crt", kAdminPath));
   line("admin-tls-key-file", fmt::format("{}/tls.key", kAdminPath));
@@ -81,7 +79,7 @@ Directives own_directives(const RedisCluster& cluster) {
   // Else a primary whose pod is drained becomes a replica of another shard.
   line("cluster-allow-replica-migration", "no");
   line("shutdown-linger", std::to_string(linger_seconds(cluster)));
-  if (has_live_settings(cluster)) line("live-settings-file", fmt::format("{}/{}", kSettingsPath, kSettingsFile));
+  line("live-settings-file", fmt::format("{}/{}", kSettingsPath, kSettingsFile));
   line("include", fmt::format("{}/{}", kAuthPath, kAuthFile));
   return out;
 }
@@ -105,7 +103,7 @@ json config_secret(const RedisCluster& cluster, const std::string& revision) {
     text += fmt::format("{} {}\n", name, value.empty() ? "\"\"" : value);
   };
   // The pattern may match nothing. A hash-seed of the spec comes later, and wins.
-  if (runs_at_least(cluster, kFirstSeededRelease)) line("include", fmt::format("{}/{}*", kAuthPath, kHashSeedFile));
+  line("include", fmt::format("{}/{}*", kAuthPath, kHashSeedFile));
   // Values of the spec are as redis.conf writes them, several words included.
   for (const auto& [name, value] : node_directives(started_spec(cluster))) line(name, value);
   for (const auto& [name, value] : request_directives(cluster.spec)) line(name, value);

@@ -10,7 +10,7 @@
 #include "operator/backend/kubernetes/json_path.h"
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/rendering.h"
-#include "operator/model/access_json.h"
+#include "operator/model/fields.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
@@ -50,7 +50,7 @@ class SourceReader {
       : cluster_(cluster), objects_(objects), stored_(stored), secrets_(secrets), call_(call) {}
 
   SettingsSources read() {
-    out_.closes_bus = true;
+    out_.node_tls = NodeTls::kAll;
     out_.port_directives = port_directives(cluster_);
     const std::string host = service_host(cluster_.key);
     out_.names = {host, pod_host(cluster_.key, "*")};

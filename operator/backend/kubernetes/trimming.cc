@@ -56,6 +56,9 @@ json trimmed_pod(json pod) {
   for (const json& volume : member_at(whole, {"volumes"})) {
     if (volume.contains("persistentVolumeClaim") || string_at(volume, {"name"}) == "data")
       spec["volumes"].push_back(volume);
+    // is_for_old_release() reads these two.
+    if (const std::string& name = string_at(volume, {"name"}); name == "auth" || name == "site")
+      spec["volumes"].push_back(only_fields(volume, {"name"}));
   }
   pod["spec"] = std::move(spec);
   return pod;

@@ -5,7 +5,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstdint>
 #include <cstring>
@@ -21,6 +20,7 @@
 #include "node/supervise/lines.h"
 #include "operator/backend/local/node_config.h"
 #include "operator/backend/local/ports.h"
+#include "operator/model/releases.h"
 #include "operator/model/render.h"
 
 namespace guccho::ops::local {
@@ -49,19 +49,10 @@ Status check_memory(const RedisClusterSpec& spec) {
   return fail(fmt::format("spec.resources.limits.memory: {}: {}", memory, advice));
 }
 
-std::array<uint64_t, 3> numbers_of(std::string_view version) {
-  std::array<uint64_t, 3> out{};
-  for (uint64_t& number : out) {
-    const size_t dot = std::min(version.find('.'), version.size());
-    if (!supervise::read_number(version.substr(0, dot), number)) number = UINT64_MAX;  // greater than any release
-    version.remove_prefix(std::min(dot + 1, version.size()));
-  }
-  return out;
-}
-
 // Nodes run the one program that is installed. A resource that was made with an older release may name that one.
 Status check_version(const RedisClusterSpec& spec) {
-  if (spec.version.empty() || numbers_of(spec.version) <= numbers_of(release_version())) return {};
+  const auto asked = version_numbers(spec.version);
+  if (spec.version.empty() || (asked && asked <= version_numbers(release_version()))) return {};
   return fail(fmt::format("spec.version: {} is not installed: this is {}", spec.version, release_version()));
 }
 

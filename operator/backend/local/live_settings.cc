@@ -2,6 +2,7 @@
 #include "operator/backend/local/live_settings.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <filesystem>
 #include <map>
@@ -10,8 +11,7 @@
 #include "node/supervise/files.h"
 #include "operator/backend/local/admission.h"
 #include "operator/backend/local/ports.h"
-#include "operator/backend/local/rendering.h"
-#include "operator/model/access_json.h"
+#include "operator/model/fields.h"
 #include "operator/model/parse.h"
 
 namespace guccho::ops::local {
@@ -86,6 +86,10 @@ std::string live_settings_path(const StateDir& state) {
   return state.path() + "/live-settings";
 }
 
+bool has_live_settings_file(const StateDir& state) {
+  return ::access(live_settings_path(state).c_str(), R_OK) == 0;
+}
+
 Result<std::optional<SettingsRecord>> read_settings(const StateDir& state) {
   const auto text = supervise::read_file_if_there(state.path() + "/settings.json");
   if (!text) return std::unexpected(text.error());
@@ -138,7 +142,10 @@ Result<TlsSource> read_tls_files(const TlsSpec& tls) {
   for (const auto& [field, path, into] : files) {
     if (path->empty()) continue;
     Result<std::string> text = supervise::read_file(*path);
-    if (text) text = text_of_file(*text);
+    if (text) {
+      text = text_of_file(*text);
+      if (!text) text = fail(*path + ": " + text.error().text);
+    }
     if (text && text->empty()) text = fail(*path + " is empty");
     if (!text) return fail(fmt::format("spec.tls.{}: {}", field, text.error().text));
     *into = std::move(*text);
@@ -154,7 +161,7 @@ SettingsSources read_sources(const StateDir& state, const RedisCluster& cluster,
   if (const auto password = password_of(spec.auth)) {
     out.password.kind = PasswordSource::Kind::kGiven;
     out.password.given = {*password};
-    if (stored == nullptr) out.first_password = password_of_running_nodes(state).value_or(*password);
+    if (stored == nullptr) out.first_password = *password;
   } else {
     out.troubles.push_back({"SecretMissing", "FileUnreadable", printable(password.error().text)});
   }

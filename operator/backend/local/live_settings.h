@@ -16,6 +16,7 @@
 namespace guccho::ops::local {
 
 std::string live_settings_path(const StateDir& state);
+bool has_live_settings_file(const StateDir& state);
 
 // Also writes the nodes' file again if it differs.
 Result<std::optional<SettingsRecord>> read_settings(const StateDir& state);

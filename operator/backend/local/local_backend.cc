@@ -15,7 +15,6 @@
 #include "operator/backend/local/ports.h"
 #include "operator/backend/local/rendering.h"
 #include "operator/model/refused_field.h"
-#include "operator/model/releases.h"
 
 namespace guccho::ops::local {
 
@@ -59,6 +58,10 @@ Instance instance_of(const StateDir& state, const PlaceFacts& facts) {
   out.endpoints.bus_port = facts.place.bus_port;
   out.endpoints.router_port = facts.place.router_port;
   out.endpoints.metrics_port = facts.place.metrics_port;
+  if (facts.desired) {
+    out.endpoints.reader_port = port_in(facts.desired->arguments, kReaderPortFlag);
+    out.endpoints.sentinel_port = port_in(facts.desired->arguments, kSentinelPortFlag);
+  }
   out.endpoints.admin = fmt::format("unix:{}/{}", state.data_path(facts.id), kAdminSocket);
   out.host_name = machine_name();
   return out;
@@ -75,10 +78,13 @@ World world_of(const StateDir& state, const std::vector<PlaceFacts>& all, const 
   World world;
   world.complete = true;
   world.at = unix_now();
+  const std::string wanted = cluster ? revision_of(*cluster) : "";
   for (const PlaceFacts& facts : all) {
     if (is_half_made(facts)) continue;
     if (facts.desired && !facts.place.removed) {
-      world.revisions[facts.id.shard] = name_of_revision(facts.desired->revision);
+      // Where the places of a shard were given different revisions, that of the present spec counts.
+      std::string& given = world.revisions[facts.id.shard];
+      if (given != wanted || !cluster) given = facts.desired->revision;
     }
     if (facts.place.removed && is_down(facts)) {
       world.left_storage.push_back(storage_of(state, facts.id));
@@ -88,14 +94,8 @@ World world_of(const StateDir& state, const std::vector<PlaceFacts>& all, const 
   }
   if (cluster) {
     world.ended = ended_runs(state, all, cluster->status);
-    name_revisions(state, all, *cluster, world);
     if (const std::string refused = refused_field(*cluster); !refused.empty()) {
       world.troubles.push_back({"ConfigInvalid", "Refused", refused});
-    }
-    if (!has_live_settings(*cluster) && password_waits(state, all, cluster->spec)) {
-      world.troubles.push_back({"PasswordChangePending", "NodesRun",
-                                "the changed password is not in force until `guccho down`, which ends all keys, and "
-                                "`guccho up`"});
     }
   }
   return world;
@@ -151,14 +151,19 @@ Result<World> observe_only(const StateDir& state) {
 LocalBackend::LocalBackend(StateDir state, std::string node_program, std::function<void(const Event&)> on_event)
     : state_(std::move(state)), spawner_(std::move(node_program)), on_event_(std::move(on_event)) {}
 
-Result<World> LocalBackend::observe(const RedisCluster& cluster, const CallContext& call) {
+Result<World> LocalBackend::observe(const RedisCluster& cluster, const CallContext&) {
   paused_ = cluster.spec.paused;
   resolved_.version = cluster.status.version;
   resolved_.image = cluster.status.image;
   const auto all = read_all(state_);
   if (!all) return std::unexpected(all.error());
-  for (const PlaceFacts& facts : *all) mend(facts, *all, call);
   return world_of(state_, *all, &cluster);
+}
+
+// The next look reports a place that cannot be read.
+void LocalBackend::take_charge(const RedisCluster&, const CallContext& call) {
+  const AllFacts all = read_all(state_).value_or(AllFacts());
+  for (const PlaceFacts& facts : all) mend(facts, all, call);
 }
 
 Answer LocalBackend::maintain(const RedisCluster&, const CallContext&) {
@@ -188,8 +193,10 @@ void LocalBackend::mend(const PlaceFacts& facts, const AllFacts& all, const Call
   }
   // Not by the goal, which is `stop` too where an end for new addresses was not followed by a start.
   const bool shall_run = exists(facts) && !stopping_;
+  // A node needs its live settings to start. The engine stores them in this round.
+  if (shall_run && is_down(facts) && !has_live_settings_file(state_)) return;
   const bool waits = shall_run && waits_for_start(facts);
-  if (waits) take_spec_over(facts, all);
+  if (waits) take_spec_over(facts);
   const bool left_stopped = shall_run && facts.desired->goal == Desired::Goal::kStop;
   // A supervisor knows one path of the program, which may be gone with its folder.
   const bool lost_program = waits && facts.record->last_exit &&
@@ -205,7 +212,7 @@ void LocalBackend::mend(const PlaceFacts& facts, const AllFacts& all, const Call
 
   const Status done = !shall_run     ? spawner_.start(state_.place_path(facts.id))
                       : cannot_start ? move_place(facts, all, call)
-                                     : restart_place(facts.id, all);
+                                     : restart_place(facts.id);
   if (done) return;
   const std::string text = fmt::format("{}: {}", facts.id.str(), done.error().text);
   emit({}, {Event::Severity::kWarning, "NotStarted", text, unix_now()});
@@ -224,8 +231,8 @@ Result<RedisCluster> LocalBackend::present_resource() const {
 
 // What a node is started with next, in the present revision; a spec that cannot be used changes nothing, and is said
 // once.
-std::optional<Rendering> LocalBackend::render_present(const RedisCluster& cluster, InstanceId id, const AllFacts& all) {
-  auto next = render(state_, all, cluster, id, revision_of(cluster));
+std::optional<Rendering> LocalBackend::render_present(const RedisCluster& cluster, InstanceId id) {
+  auto next = render(state_, cluster, id, revision_of(cluster));
   const std::string problem = next ? "" : next.error().text;
   if (!problem.empty() && problem != last_problem_) {
     emit({}, {Event::Severity::kWarning, "SpecNotUsed", problem, unix_now()});
@@ -235,12 +242,12 @@ std::optional<Rendering> LocalBackend::render_present(const RedisCluster& cluste
 }
 
 // For a node that its supervisor is about to start again: with the present spec then.
-void LocalBackend::take_spec_over(const PlaceFacts& facts, const AllFacts& all) {
+void LocalBackend::take_spec_over(const PlaceFacts& facts) {
   if (paused_) return;
   const auto cluster = present_resource();
   if (!cluster || facts.desired->revision == revision_of(*cluster)) return;
   if (facts.place.first_metrics_port != cluster->spec.local.first_metrics_port) return;  // that takes start()
-  const auto next = render_present(*cluster, facts.id, all);
+  const auto next = render_present(*cluster, facts.id);
   if (!next || next->revision == facts.desired->revision) return;
   Desired desired = *facts.desired;
   desired.revision = next->revision;
@@ -256,11 +263,11 @@ Status LocalBackend::move_place(const PlaceFacts& facts, const AllFacts& all, co
   if (auto place = choose_addresses(cluster->spec.local, facts, all, false); !place)
     return std::unexpected(place.error());
   end_supervisor(facts, call);
-  return restart_place(facts.id, all);
+  return restart_place(facts.id);
 }
 
 // Read anew: a node may have started before its supervisor saw that it should end.
-Status LocalBackend::restart_place(InstanceId id, const AllFacts& all) {
+Status LocalBackend::restart_place(InstanceId id) {
   auto facts = state_.facts(id);
   if (!facts) return std::unexpected(facts.error());
   // It was started a moment ago and has not written its first record: what it starts the node with must not change now.
@@ -268,11 +275,8 @@ Status LocalBackend::restart_place(InstanceId id, const AllFacts& all) {
   const auto cluster = present_resource();
   if (!cluster) return std::unexpected(cluster.error());
   if (!is_down(*facts)) return start(*facts, cluster->spec.local);
-  const auto next = render_present(*cluster, id, all);
-  if (!next) {
-    if (auto fits = check_as_it_was(state_, all, id); !fits) return fits;
-    return start(*facts, cluster->spec.local);
-  }
+  const auto next = render_present(*cluster, id);
+  if (!next) return start(*facts, cluster->spec.local);
   if (auto done = write_rendering(*facts, *next); !done) return done;
   return start(*facts, next->local);
 }
@@ -358,10 +362,7 @@ Answer LocalBackend::ensure_place(const RedisCluster& cluster, InstanceId id, co
   const auto next = render_given(state_, all, cluster, facts, revision, sibling);
   if (!next) return Answer::refused(next.error().text);
 
-  // A node that runs gets no other name for what it has, or it would look as if a restart changed something.
-  const bool as_given = facts.desired && (facts.desired->revision == next->revision ||
-                                          (!is_down(facts) && lacks_only_password(state_, id, *next)));
-  if (!as_given) {
+  if (!facts.desired || facts.desired->revision != next->revision) {
     // Only for a new place: where a directory that was there is missing, its disk may be, and an empty one in its stead
     // would be taken for the proof that its data is gone.
     if (!facts.desired) {

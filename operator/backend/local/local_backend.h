@@ -30,11 +30,12 @@ class LocalBackend final : public Backend {
   // `node_program`: guccho-node, absolute. `on_event`: shown to people as it happens; may be empty.
   LocalBackend(StateDir state, std::string node_program, std::function<void(const Event&)> on_event);
 
-  // Also mends what no supervisor can: supervisors that are missing (killed, or a machine that was booted) are put
+  Result<World> observe(const RedisCluster& cluster, const CallContext& call) override;
+  // Mends what no supervisor can: supervisors that are missing (killed, or a machine that was booted) are put
   // back, which in the other world is the part of the kubelet's service manager, and a node that cannot start because
   // others took its ports gets new ones. At most once in 2 s for each place. A node that ended is started again with
   // the spec of now.
-  Result<World> observe(const RedisCluster& cluster, const CallContext& call) override;
+  void take_charge(const RedisCluster& cluster, const CallContext& call) override;
   // The lock on the state directory keeps every other operator out.
   Answer accept_term(const RedisCluster&, FencingTerm, const CallContext&) override { return Answer::accepted(); }
   Answer maintain(const RedisCluster& cluster, const CallContext& call) override;
@@ -65,15 +66,15 @@ class LocalBackend final : public Backend {
 
   void mend(const PlaceFacts& facts, const AllFacts& all, const CallContext& call);
   Result<RedisCluster> present_resource() const;
-  std::optional<Rendering> render_present(const RedisCluster& cluster, InstanceId id, const AllFacts& all);
-  void take_spec_over(const PlaceFacts& facts, const AllFacts& all);
+  std::optional<Rendering> render_present(const RedisCluster& cluster, InstanceId id);
+  void take_spec_over(const PlaceFacts& facts);
   Status write_rendering(PlaceFacts& facts, const Rendering& rendering);
   Status move_place(const PlaceFacts& facts, const AllFacts& all, const CallContext& call);
   Answer ensure_place(const RedisCluster& cluster, InstanceId id, const std::string& revision,
                       std::optional<InstanceId> sibling, const AllFacts& all);
   Status start(const PlaceFacts& facts, const LocalSpec& local);
   void report_busy_ports(InstanceId id, const Addresses& addresses);
-  Status restart_place(InstanceId id, const AllFacts& all);
+  Status restart_place(InstanceId id);
   void end_supervisor(const PlaceFacts& facts, const CallContext& call);
   Answer remove(const PlaceFacts& facts);
 

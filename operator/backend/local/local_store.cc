@@ -14,6 +14,7 @@
 #include <thread>
 
 #include "node/supervise/records.h"
+#include "operator/model/releases.h"
 
 namespace guccho::ops::local {
 
@@ -23,6 +24,11 @@ Result<RedisCluster> apply(const StateDir& state, const RedisCluster& wanted) {
   RedisCluster applied;
   const auto change = [&](std::optional<RedisCluster> present) -> Result<RedisCluster> {
     applied = wanted;
+    // A stored resource may keep such a version, since its nodes start the installed program anyway.
+    if (is_too_old(wanted.spec.version) && (!present || present->spec.version != wanted.spec.version)) {
+      return fail(fmt::format("spec.version: {} is too old: this operator runs {} or later", wanted.spec.version,
+                              kOldestRelease));
+    }
     if (!present) {
       auto uid = supervise::read_file("/proc/sys/kernel/random/uuid");
       if (!uid) return std::unexpected(uid.error());

@@ -3,8 +3,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "node/base/words.h"
 #include "node/machine/machine.h"
+#include "node/supervise/lines.h"
 #include "operator/model/render.h"
 
 namespace guccho::ops::local {
@@ -53,9 +56,15 @@ std::vector<std::string> node_arguments(const std::string& config_path, const Pl
     if (first != 0)
       arguments.insert(arguments.end(), {flag, std::to_string(first + place.router_port - place.first_router_port)});
   };
-  add_beside_router_port("--router-reader-port", local.first_reader_port);
-  add_beside_router_port("--router-sentinel-port", local.first_sentinel_port);
+  add_beside_router_port(kReaderPortFlag, local.first_reader_port);
+  add_beside_router_port(kSentinelPortFlag, local.first_sentinel_port);
   return arguments;
+}
+
+uint16_t port_in(const std::vector<std::string>& arguments, std::string_view flag) {
+  const auto found = std::ranges::adjacent_find(arguments, [flag](const auto& word, const auto&) { return word == flag; });
+  uint16_t port = 0;
+  return found != arguments.end() && supervise::read_number(found[1], port) ? port : 0;
 }
 
 }  // namespace guccho::ops::local

@@ -9,6 +9,11 @@
 
 namespace guccho::ops::local {
 
+inline constexpr const char* kReaderPortFlag = "--router-reader-port";
+inline constexpr const char* kSentinelPortFlag = "--router-sentinel-port";
+// The value of such a flag in a result of node_arguments(); 0: the flag is absent.
+uint16_t port_in(const std::vector<std::string>& arguments, std::string_view flag);
+
 // The admin service's socket, below the data directory: where the node itself puts it by default.
 inline constexpr std::string_view kAdminSocket = "admin/admin.sock";
 

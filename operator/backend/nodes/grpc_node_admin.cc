@@ -86,14 +86,6 @@ class GrpcNodeAdmin final : public NodeAdmin {
     targets_.erase(channel_key(node));
   }
 
-  Result<std::vector<std::string>> capabilities(const NodeRef& node, const CallContext& call) override {
-    wire::CapabilitiesResponse response;
-    BoundedContext context(call);
-    const auto done = stub(node)->Capabilities(context.get(), {}, &response);
-    if (!done.ok()) return silence(node, done);
-    return std::vector<std::string>(response.names().begin(), response.names().end());
-  }
-
   Answer accept_term(const NodeRef& node, const CallContext& call) override {
     return mutate(&Stub::AcceptTerm, wire::AcceptTermRequest(), node, call);
   }
@@ -303,9 +295,8 @@ std::vector<Result<NodeStatus>> GrpcNodeAdmin::status(std::span<const NodeRef> n
       auto& read = out[index];
       read = question.status.ok() ? exchange.read(question.response, question.view) : fail(question.status.error_message());
       if (!read) read = fail(fmt::format("{}: {}", nodes[index].admin, read.error().text));
-      if (const UnixMillis clock{Millis(question.response.clock_ms())}; read && clock != UnixMillis()) {
-        read->clock_skew = proven_skew(clock, question.asked_at, wall_now());
-      }
+      const UnixMillis clock{Millis(question.response.clock_ms())};
+      if (read) read->clock_skew = proven_skew(clock, question.asked_at, wall_now());
       swap_view(nodes[index], question.view);
       open.erase(index);
     }

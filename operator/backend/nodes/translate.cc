@@ -94,7 +94,6 @@ PeerGroup group_of(const google::protobuf::RepeatedPtrField<wire::Peer>& peers, 
 
 PeerTable table_of(const wire::NodeStatus& message, PeerGroups& known, Reader& read) {
   PeerTable table;
-  if (!message.peers().empty()) table.add(group_of(message.peers(), read));  // an older node sends no groups
   for (const wire::PeerGroup& group : message.peer_groups()) {
     auto found = known.find(group.digest());
     if (found == known.end()) {
@@ -161,7 +160,7 @@ Result<NodeStatus> from_proto(const wire::NodeStatus& message, PeerGroups& known
   out.loading = message.loading();
   out.keys = message.keys();
   out.used_memory = message.used_memory();
-  if (message.has_memory()) out.memory = memory_of(message.memory());
+  out.memory = memory_of(message.memory());
   if (message.has_last_loss()) out.last_loss = loss_of(message.last_loss());
   out.foreign_keys = message.foreign_keys();
   for (const auto& file : message.set_aside()) {
@@ -169,12 +168,9 @@ Result<NodeStatus> from_proto(const wire::NodeStatus& message, PeerGroups& known
     out.set_aside.push_back({file.path(), file.is_tail(), file.bytes(), file.age_seconds() < kRecentSeconds});
   }
   out.persistence = message.persistence();
-  out.takes_ended_voters = std::ranges::count(message.capabilities(), "ended-voters") != 0;
-  out.cancels_migrations = std::ranges::count(message.capabilities(), "cancel-migration") != 0;
   out.live_settings = message.live_settings();
   out.intake = message.intake();
   if (message.has_copy()) out.follow_lag = Millis(static_cast<int64_t>(message.copy().lag_ms()));
-  if (message.has_archive()) out.checkpoint_age = Millis(static_cast<int64_t>(message.archive().checkpoint_age_ms()));
   for (const auto& each : message.archivers()) {
     ArchiverStatus& archiver = out.archivers.emplace_back(each.series(), each.windows(), each.store_error(), each.is_buffering(),
                                                           Millis(static_cast<int64_t>(each.silence_ms())));
@@ -184,8 +180,7 @@ Result<NodeStatus> from_proto(const wire::NodeStatus& message, PeerGroups& known
   for (const std::string& id : message.members().ids()) out.members->push_back(read.id(id, "members"));
   out.zone = message.zone();
   out.machine = message.machine();
-  out.chooses_voters = std::ranges::count(message.capabilities(), "chosen-voters") != 0;
-  out.probes_reads = std::ranges::count(message.capabilities(), "linearizable-reads") != 0;
+  out.acknowledge_fallback = message.acknowledge_fallback();
   out.shard_waits = message.shard_waits();
   for (const auto& reason : message.incomplete()) {
     constexpr uint64_t kLastingMillis = 60'000;
@@ -194,6 +189,9 @@ Result<NodeStatus> from_proto(const wire::NodeStatus& message, PeerGroups& known
   }
   out.hash_seed_digest = message.hash_seed_digest();
   out.set_by_clients.assign(message.set_by_clients().begin(), message.set_by_clients().end());
+  for (const std::string& id : message.settings_differ_from()) {
+    out.settings_differ_from.push_back(read.id(id, "settings_differ_from"));
+  }
   out.offset = ReplOffset(message.replication_offset());
   out.history = timelines::parse_history(message.timeline_history());
   out.has_foreign_copy = message.has_foreign_copy();
@@ -203,7 +201,6 @@ Result<NodeStatus> from_proto(const wire::NodeStatus& message, PeerGroups& known
     out.in_sync_replicas.push_back(read.id(id, "in_sync_replicas"));
   }
   out.generation = DataGeneration(message.data_generation());
-  out.base = DataGeneration(message.data_base());
   out.awaiting_data = message.awaiting_data();
   out.electorate.version = message.electorate().version();
   for (const std::string& id : message.electorate().voter_ids()) {
@@ -212,7 +209,6 @@ Result<NodeStatus> from_proto(const wire::NodeStatus& message, PeerGroups& known
   out.electorate.can_decide = message.electorate().can_decide();
   out.electorate.chosen = message.electorate().chosen();
   out.electorate.joint = message.electorate().joint();
-  out.electorate.wants_classic = message.electorate().wants_classic();
   out.peers = table_of(message, known, read);
   out.draining = message.draining();
   out.sync_error = message.sync_error();

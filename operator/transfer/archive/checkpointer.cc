@@ -29,9 +29,7 @@ Status Checkpointer::find_members() {
   if (!topology) return error_of(topology);
   std::map<std::string, Peer> known = std::exchange(peers_, {});
   for (const ListedNode& member : topology->members) {
-    if (!member.has_failed)
-      peers_[member.id] = {
-          .member = member, .node = std::move(known[member.id].node), .takes_reports = known[member.id].takes_reports};
+    if (!member.has_failed) peers_[member.id] = {.member = member, .node = std::move(known[member.id].node)};
   }
   return {};
 }
@@ -46,7 +44,6 @@ void Checkpointer::connect_missing() {
     for (size_t i = first; i < missing.size(); i += kAtOnce) {
       Result<Connection> node = cluster_.connect(missing[i]->member, run_.stop, patience());
       missing[i]->node = node ? std::optional(std::move(*node)) : std::nullopt;
-      missing[i]->takes_reports = false;
       if (!node) missing[i]->report = error_of(node);
     }
     return Status();
@@ -79,18 +76,13 @@ void Checkpointer::report_to_all() {
                          : Millis(-1);
   const std::string age_text = std::to_string(age.count());
   std::vector<std::string_view> words = {"CLUSTER", "ARCHIVE", "REPORT", age_text};
-  const size_t without_report = words.size();
   if (const std::optional<ArchiverReport>& own = news_.report)
     words.insert(words.end(),
                  {own->id, own->chain, own->series, own->windows, own->store_error, own->is_buffering ? "1" : "0"});
-  for (Peer* peer : connected)
-    (void)peer->node->send(Arguments(words).first(peer->takes_reports ? words.size() : without_report));
+  for (Peer* peer : connected) (void)peer->node->send(Arguments(words));
   const Replies replies = replies_of(connected);
-  for (size_t i = 0; i < connected.size(); ++i) {
-    Peer& peer = *connected[i];
-    peer.report = replies[i] ? Result<NodeReport>(NodeReport::read(*replies[i])) : error_of(replies[i]);
-    peer.takes_reports = peer.report && peer.report->archivers;
-  }
+  for (size_t i = 0; i < connected.size(); ++i)
+    connected[i]->report = replies[i] ? Result<NodeReport>(NodeReport::read(*replies[i])) : error_of(replies[i]);
 }
 
 void Checkpointer::tell(News news) {
@@ -101,8 +93,8 @@ void Checkpointer::tell(News news) {
 std::vector<ArchiverReport> Checkpointer::archivers() const {
   std::vector<ArchiverReport> out;
   for (const auto& [id, peer] : peers_) {
-    if (!peer.report || !peer.report->archivers) continue;
-    for (const ArchiverReport& report : *peer.report->archivers) {
+    if (!peer.report) continue;
+    for (const ArchiverReport& report : peer.report->archivers) {
       const auto same = std::ranges::find(out, report.id, &ArchiverReport::id);
       if (same == out.end()) {
         out.push_back(report);
@@ -121,7 +113,7 @@ Status Checkpointer::survey(News news) {
   for (const auto& [id, peer] : peers_) {
     if (peer.report || peer.member.slots.empty()) continue;
     const Error& error = peer.report.error();
-    return fail(error.text + (is_reply(error, "ERR") ? " (an archive takes nodes of Guccho 0.3.0 or later)" : ""));
+    return fail(error.text + (is_reply(error, "ERR") ? " (an archive takes nodes of Guccho)" : ""));
   }
   return {};
 }

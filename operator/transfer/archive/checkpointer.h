@@ -41,7 +41,6 @@ class Checkpointer {
     ListedNode member;
     std::optional<Connection> node = std::nullopt;
     Result<NodeReport> report = fail("");
-    bool takes_reports = false;  // as this connection has shown
   };
   using Replies = std::vector<Result<std::string_view>>;
 

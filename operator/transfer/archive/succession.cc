@@ -10,8 +10,7 @@
 namespace guccho::transfer {
 namespace {
 
-std::optional<std::vector<ArchiverReport>> read_archivers(std::string_view reply) {
-  if (!reply.contains("\narchivers:")) return std::nullopt;
+std::vector<ArchiverReport> read_archivers(std::string_view reply) {
   std::vector<ArchiverReport> out;
   for (const std::string& word : words_in(info_field(reply, "archivers"))) {
     const std::vector<std::string> parts = words_in(word, '/');

@@ -18,8 +18,7 @@ struct NodeReport {
   std::string former_history = {};
   int64_t fork = -1;  // the offset up to which both histories are the same; negative: there is none
   std::string root = {};
-  // Nullopt: the node is of 0.3.0, and takes no ArchiverReport. Each has only its ID, its chain and its silence.
-  std::optional<std::vector<ArchiverReport>> archivers = std::nullopt;
+  std::vector<ArchiverReport> archivers = {};  // each has only its ID, its chain and its silence
 
   static NodeReport read(std::string_view reply);
 };

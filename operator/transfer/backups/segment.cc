@@ -180,9 +180,8 @@ Result<SegmentHead> parse_segment_head(std::string_view line) {
   return parse_with_version(line, head_from);
 }
 
-// Programs of 0.3.0 need the field "final". If it is true, they look for no further segment.
 std::string print_chain_end(const ChainEnd& end) {
-  return print_with_version({{"lastSegment", end.last_segment}, {"coverage", json_of(end.coverage)}, {"final", false}});
+  return print_with_version({{"lastSegment", end.last_segment}, {"coverage", json_of(end.coverage)}});
 }
 
 Result<ChainEnd> parse_chain_end(std::string_view text) {

@@ -13,7 +13,7 @@ using TimelineNames = std::set<std::string>;
 
 struct ClusterIdentity {
   NodeIds nodes = {};
-  TimelineNames roots = {};      // of the shards' data; nodes of 0.3.0 name none
+  TimelineNames roots = {};      // of the shards' data
   TimelineNames timelines = {};  // the present one of each shard
 };
 

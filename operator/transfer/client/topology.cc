@@ -68,7 +68,14 @@ Result<Topology> as_single_server(Connection& node, const Address& asked, const 
     return fail(fmt::format("{} is a Sentinel, which has no keys. Name the primary that it watches{}{}", node.name(),
                             first.empty() ? "" : ": ", first.substr(0, first.find(",slaves"))));
   }
-  return Topology{{{.address = asked, .is_myself = true, .is_primary = true, .slots = all_slots()}}};
+  Topology out{{{.address = asked, .is_myself = true, .is_primary = true, .slots = all_slots()}}};
+  // A node of ours that runs alone tells its ID also to a user who may not send CLUSTER INTAKE. A router port does not.
+  if (info_field(info, "server_name") == "guccho") {
+    const Result<std::string_view> id = node.call({"CLUSTER", "MYID"});
+    if (id) out.members[0].id = resp::text_of(*id);
+    if (node.is_broken()) return std::unexpected(id.error());
+  }
+  return out;
 }
 
 }  // namespace
@@ -125,7 +132,7 @@ Result<Topology> ask_topology(Connection& node, const Address& asked) {
   if (!nodes && (is_reply(nodes.error(), "ERR") || is_reply(nodes.error(), "NOPERM"))) {
     const Error refusal = nodes.error();
     if (is_reply(refusal, "ERR max number of clients")) return std::unexpected(refusal);
-    // Our router port poses as a single server to all other questions.
+    // Our router port and a node alone pose as a single server to all other questions.
     nodes = node.call({"CLUSTER", "INTAKE", "NODES"});
     if (!nodes && !node.is_broken()) return as_single_server(node, asked, refusal);
   }

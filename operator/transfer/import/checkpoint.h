@@ -37,7 +37,7 @@ struct SlotsAt {
 std::vector<SlotsAt> checkpoints_in(const commands::SlotNotes& notes, const SlotSet& slots);
 
 // Returns a shard's checkpoints as they hold after its mark went from `before` to `now`. One stays exact only if the
-// previous run wrote it, since a run of 0.2.0 changes keys without checkpoints.
+// previous run wrote it, since a run without the right to MULTI changes keys without checkpoints.
 std::vector<SlotsAt> inherit_checkpoints(const commands::SlotNotes& stored, const SlotSet& owned,
                                          const IntakeMark& before, const IntakeMark& now);
 

@@ -36,9 +36,7 @@ Status Copy::adopt_checkpoints(const std::vector<Shard>& before) {
   std::vector<std::vector<SlotsAt>> adopted(shards_.size());
   for (size_t i = 0; i < shards_.size(); ++i) {
     Result<std::vector<SlotsAt>> own = adopt_checkpoints_of(i, before[i].mark);
-    if (!own && !is_reply(own.error(), "ERR") && !is_reply(own.error(), "NOPERM") &&
-        !is_reply(own.error(), "EXECABORT"))
-      return error_of(own);
+    if (!own && !is_reply(own.error(), "NOPERM") && !is_reply(own.error(), "EXECABORT")) return error_of(own);
     if (own) adopted[i] = std::move(*own);
     stores_checkpoints_ &= own.has_value();
   }

@@ -43,7 +43,7 @@ Follower::Follower(Cluster& source, const Cluster& target, Copy& copy, Attempt& 
       slots_(standing.slots),
       standing_(std::move(standing)) {}
 
-// Also after a download, since a node of 0.2.0 with a `timeout` has closed the idle connections by then.
+// Also after a download, since a firewall may have dropped the idle connections by then.
 Status Follower::open_feed() {
   feed_.emplace(target_, copy_.shards(), attempt_);
   feed_->divert_indexes([this](std::string_view catalog) { copy_.catalogs().publish(slots_, catalog, *feed_); });

@@ -72,7 +72,7 @@ class Import {
     if (!copy.stores_checkpoints()) {
       run_.progress.say(
           "the cluster keeps no checkpoints, so a restart of the import copies all keys again. "
-          "Checkpoints need nodes of 0.3.0, and the right to MULTI and EXEC");
+          "Checkpoints need the right to MULTI and EXEC");
     }
     if (!as_of_) {
       Millis age{0};

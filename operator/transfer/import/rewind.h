@@ -9,7 +9,7 @@ namespace guccho::transfer {
 struct HeldCopy {
   uint64_t keys = 0;
   std::vector<SlotsAt> checkpoints = {};
-  bool are_checkpoints_stored = true;  // false: they end with this program, as on nodes of 0.2.0
+  bool are_checkpoints_stored = true;  // false: they end with this program, which may not use MULTI
   bool is_halted = false;
 };
 

@@ -55,7 +55,7 @@ class ScanRecorder {
   bool is_valkey_ = false;
 };
 
-// Returns nullopt for another server, and for a release without search.
+// Returns nullopt for another server.
 Result<std::optional<int64_t>> count_guccho_indexes(Connection& server);
 
 // All keys of one server by SCAN, its function libraries and its index definitions. A key may come twice. `advanced`

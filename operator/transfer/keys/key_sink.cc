@@ -14,8 +14,7 @@ namespace guccho::transfer {
 Status KeySink::record(rdb::Record&& record) {
   const Slot slot = key_slot(record.key);
   all_keys_ += record.first ? 1 : 0;
-  const bool is_json = record.image() != nullptr && record.image()->type() == store::Type::kJson;
-  if (!wants(slot, record.key) || (takes_only_json_ && !is_json)) return {};
+  if (!wants(slot, record.key)) return {};
   keys_ += record.first ? 1 : 0;
   return take(slot, std::move(record));
 }
@@ -23,7 +22,7 @@ Status KeySink::record(rdb::Record&& record) {
 Status KeySink::string_record(std::string_view key, std::string_view value, std::optional<UnixMillis> expiry) {
   const Slot slot = key_slot(key);
   ++all_keys_;
-  if (!wants(slot, key) || takes_only_json_) return {};
+  if (!wants(slot, key)) return {};
   ++keys_;
   return take_string(slot, key, value, expiry);
 }

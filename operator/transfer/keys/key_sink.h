@@ -40,8 +40,6 @@ class KeySink : public rdb::RecordSink {
   void ignore_search_indexes(bool ignores) { ignores_search_indexes_ = ignores; }
   // The same for all data of modules but the keys of this selection, which must outlive the sink.
   void ignore_modules_outside(const Selection* selection) { module_selection_ = selection; }
-  // The sink then gets no key of another type.
-  void take_only_json() { takes_only_json_ = true; }
   const SkippedModules& skipped() const { return skipped_; }
 
   // Keys that have begun, in the slots and in all.
@@ -75,7 +73,6 @@ class KeySink : public rdb::RecordSink {
   bool is_partial_ = false;
   bool is_base_of_aof_ = false;
   LogOrigin origin_ = LogOrigin::kUnknown;
-  bool takes_only_json_ = false;
   bool skips_modules_ = false;
   bool ignores_search_indexes_ = false;
   const Selection* module_selection_ = nullptr;

@@ -23,6 +23,10 @@ LogOrigin of_redis(std::string_view version) {
   return number_in(version) >= kFirstWithJson ? LogOrigin::kRedis8 : LogOrigin::kRedis7;
 }
 
+bool is_json_write(const commands::CommandSpec* spec) {
+  return spec != nullptr && spec->has(commands::kWrite) && spec->group == "json";
+}
+
 bool is_at_root(Arguments command) {
   return command.size() == 2 || (command.size() > 2 && (command[2] == "$" || command[2] == "."));
 }
@@ -58,10 +62,6 @@ LogOrigin origin_after_field(LogOrigin known, std::string_view name, std::string
 bool writes_foreign_data(LogOrigin origin, Arguments command) {
   return commands::writes_module_data(command) ||
          (origin == LogOrigin::kValkey && commands::equals_ignore_case("bf.", command[0].substr(0, 3)));
-}
-
-bool is_json_write(const commands::CommandSpec* spec) {
-  return spec != nullptr && spec->has(commands::kWrite) && spec->group == "json";
 }
 
 bool has_foreign_meaning(LogOrigin origin, const commands::CommandSpec* spec, Arguments command) {

@@ -18,7 +18,6 @@ LogOrigin origin_after_field(LogOrigin known, std::string_view name, std::string
 
 // True if the command writes the data of a module that Guccho lacks. Valkey's Bloom filters are such data.
 bool writes_foreign_data(LogOrigin origin, Arguments command);
-bool is_json_write(const commands::CommandSpec* spec);
 // True if Guccho has no commands that are known to have this one's effect.
 bool has_foreign_meaning(LogOrigin origin, const commands::CommandSpec* spec, Arguments command);
 // Returns the commands that have its effect here, or none if it runs as it is. They refer to `command`.

@@ -7,6 +7,7 @@
 #include <span>
 
 #include "operator/transfer/keys/key_sink.h"
+#include "operator/transfer/shard.h"
 
 namespace guccho::transfer {
 namespace {
@@ -50,21 +51,12 @@ void read_date(Connection& node, SetAsideFile& file, const std::stop_token& stop
   file.written = header.date().value_or(file.written);
 }
 
-// Redis has no such files, and a node of 0.4.0 only counts them.
-Status expect_no_files(Connection& node) {
-  const Result<std::string_view> info = node.call({"INFO", "guccho"});
-  if (!info) return error_of(info);
-  const int64_t count =
-      number_in(info_field(*info, "set_aside_copies")) + number_in(info_field(*info, "set_aside_tails"));
-  if (count == 0) return {};
-  return fail(fmt::format("{} has {} files, but hands them out only after an upgrade to 0.5.0", node.name(), count));
-}
-
 Status list_files(const Cluster& cluster, const ListedNode& member, const Run& run, std::vector<SetAsideFile>& into) {
   Result<Connection> node = cluster.connect(member, run.stop, kListingPatience);
   if (!node) return error_of(node);
   const Result<std::string_view> reply = call_in_turn(*node, {"CLUSTER", "SETASIDE", "LIST"}, run.stop);
-  if (!reply) return is_reply(reply.error(), "ERR unknown") ? expect_no_files(*node) : error_of(reply);
+  // Redis has no such files.
+  if (!reply) return is_reply(reply.error(), "ERR unknown") ? check_release(*node) : error_of(reply);
   const size_t first = into.size();
   for (resp::Elements files(*reply); files.left() != 0;) {
     resp::Elements fields(files.next());

@@ -33,12 +33,6 @@ class AofCommandTaker final : public dataset::LoadTarget {
   Status status_;
 };
 
-bool may_concern_json(const commands::CommandSpec* spec, Arguments command) {
-  if (spec == nullptr || spec->keys.empty() || commands::needed_feature(command) == store::Feature::kJson) return true;
-  // These two make a value of another type.
-  return spec->group == "generic" && spec->spanning != commands::Spanning::kSort && !spec->name.starts_with("restore");
-}
-
 }  // namespace
 
 Result<uint64_t> read_aof_commands(const std::string& path, const Spool& bytes, uint64_t size, const Run& run,
@@ -88,9 +82,8 @@ Status AofCommands::check(Arguments command) {
   need_.add_feature(commands::needed_feature(command));
   if (const auto catalog = commands::logged_catalog(command)) return need_.set_catalog(*catalog);
   const commands::CommandSpec* spec = commands::resolve(command);
-  // Replay judges these, in the rehearsal.
+  // Replay judges these, in the rehearsal and the trial.
   if (spec == nullptr || !commands::arity_fits(*spec, command.size())) return {};
-  has_json_ |= is_json_write(spec);
   if (has_foreign_meaning(origin_, spec, command)) {
     return fail(
         fmt::format("Valkey's {} of {} may mean something else in Guccho. Run BGREWRITEAOF or SAVE at that "
@@ -124,18 +117,18 @@ Status AofCommands::read(const Run& run, const TakeCommand& take) const {
   return {};
 }
 
-Status AofCommands::write_some(Feed& feed, const Run& run, bool only_json) const {
-  if (skips_modules_ || only_json || selection_ != nullptr)
+Status AofCommands::write(Feed& feed, const Run& run,
+                          const std::function<bool(std::string_view key)>& is_wanted) const {
+  if (skips_modules_ || selection_ != nullptr)
     feed.tolerate("ERR no such key");  // to RENAME of a key that was left out
   const SlotSet slots = all_slots();
   for (const File& file : files_) {
     Replay replay(feed);
     replay.set_origin(origin_);
+    replay.set_filter(is_wanted);
     const auto read = read_aof_commands(file.path, file.bytes, file.whole_size, run, [&](Arguments command) {
       if (!feed.status() || writes_foreign_data(origin_, command)) return feed.status();
-      const commands::CommandSpec* spec = commands::resolve(command);
-      if (only_json && !may_concern_json(spec, command)) return Status();
-      return status_of(replay.apply(spec, command, slots));
+      return status_of(replay.apply(commands::resolve(command), command, slots));
     });
     if (!read) return error_of(read);
   }

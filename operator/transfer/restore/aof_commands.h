@@ -22,15 +22,12 @@ class AofCommands {
   // Checks the commands of the next file, and keeps them. Only the last file may end inside a command or a transaction.
   Status add_file(const std::string& path, Spool&& bytes, bool is_last, const Run& run);
   Status read(const Run& run, const TakeCommand& take) const;
-  Status write(Feed& feed, const Run& run) const { return write_some(feed, run, false); }
-  // Only the commands that decide what the JSON documents are.
-  Status write_json(Feed& feed, const Run& run) const { return write_some(feed, run, true); }
+  // Only the commands on the keys for which `is_wanted` holds, if that is given.
+  Status write(Feed& feed, const Run& run, const std::function<bool(std::string_view key)>& is_wanted = {}) const;
   // Call it before the first file.
   void set_origin(LogOrigin origin) { origin_ = origin; }
   // The commands of modules then count only for these keys. It must outlive this object.
   void ignore_modules_outside(const Selection& selection) { selection_ = &selection; }
-  // Guccho may refuse a JSON command that another server has accepted.
-  bool has_foreign_json() const { return has_json_ && origin_ != LogOrigin::kGuccho; }
 
   uint64_t count() const { return count_; }
   uint64_t bytes() const { return bytes_; }
@@ -48,13 +45,11 @@ class AofCommands {
     uint64_t whole_size = 0;
   };
   Status check(Arguments command);
-  Status write_some(Feed& feed, const Run& run, bool only_json) const;
 
   const bool skips_modules_;
   const bool checks_sums_;
   LogOrigin origin_ = LogOrigin::kUnknown;
   const Selection* selection_ = nullptr;
-  bool has_json_ = false;
   std::deque<File> files_;
   uint64_t count_ = 0;
   uint64_t bytes_ = 0;

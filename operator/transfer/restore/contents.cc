@@ -89,22 +89,25 @@ Status Contents::check(const std::optional<store::PackedLimits>& packing, Attemp
   const Result<std::set<uint64_t>> suspects = shared.hashes->repeated();
   status = suspects ? find_doubled_key(*suspects, run) : error_of(suspects);
   if (status) warn_of_parts(run.progress);
-  if (status && commands_.has_foreign_json() && selection_ == nullptr) status = try_json_commands(attempt);
   return attempt.give_up_unless(status);
 }
 
-// A command that fails in the cluster would do so after the old keys are gone.
-Status Contents::try_json_commands(Attempt& attempt) const {
-  const Run run{attempt.stop(), attempt.progress()};
-  run.progress.expect_more(origin_.bytes() + commands_.bytes());
-  const auto write_documents = [&](Feed& feed) {
-    feed.divert_indexes([](std::string_view /*catalog*/) {});
-    KeyWriter writer(feed, all_slots(), KeyWriter::Keys::kAbsent);
-    writer.take_only_json();
-    const Status read = end_writing(read_keys(0, writer, run), feed, attempt);
-    return read ? end_writing(commands_.write_json(feed, run), feed, attempt) : read;
+// Only the first file before commands may have an RDB.
+std::vector<ReplayedLog> Contents::logs() const {
+  if (commands_.count() == 0) return {};
+  const auto read_base = [this](KeySink& sink, Attempt& attempt) {
+    return read_keys(0, sink, {attempt.stop(), attempt.progress()});
   };
-  return status_of(run_in_scratch_node(write_documents, attempt));
+  const auto read = [this](const TakeCommand& take, Attempt& attempt) {
+    return commands_.read({attempt.stop(), attempt.progress()}, take);
+  };
+  const auto replay = [this](const ReplayedLog::IsWanted& is_wanted, Feed& feed, Attempt& attempt) {
+    return commands_.write(feed, {attempt.stop(), attempt.progress()}, is_wanted);
+  };
+  return {{.bytes = origin_.bytes() + commands_.bytes(),
+           .read_base = read_base,
+           .read_commands = read,
+           .write_commands = replay}};
 }
 
 Status Contents::check_input(size_t index, Checker& checker, const Run& run) {
@@ -247,7 +250,8 @@ Status Contents::select(Payloads& payloads, Attempt& attempt) {
   Status status = origin_.id.empty() ? check(std::nullopt, attempt) : Status();
   run.progress.begin("selecting", Progress::Unit::kBytes, origin_.bytes());
   if (status && commands_.count() != 0) {
-    const Result<Spool> snapshot = run_in_scratch_node([&](Feed& feed) { return write(0, feed, attempt); }, attempt);
+    const Result<Spool> snapshot = run_in_scratch_node([&](Feed& feed) { return write(0, feed, attempt); }, attempt,
+                                                       {.memory_limit = replay_memory_});
     return snapshot ? read_spooled_snapshot(*snapshot, *payloads.sink(all_slots()), run) : error_of(snapshot);
   }
   for (size_t i = 0; i < origin_.inputs.size() && status; ++i)

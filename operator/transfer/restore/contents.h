@@ -9,11 +9,12 @@ namespace guccho::transfer {
 
 class Contents final : public RestoreData {
  public:
-  Contents(Store& store, Origin origin, bool skips_modules, bool checks_sums)
+  Contents(Store& store, Origin origin, const RestoreOrder& order)
       : store_(store),
         origin_(std::move(origin)),
-        skips_modules_(skips_modules),
-        commands_(skips_modules, checks_sums) {}
+        skips_modules_(order.skips_modules),
+        replay_memory_(order.replay_memory),
+        commands_(order.skips_modules, order.checks_sums) {}
 
   std::string name() const override { return origin_.name(); }
   void describe(Restored& result) const override;
@@ -24,6 +25,7 @@ class Contents final : public RestoreData {
   Need need_in(const Room& room) const override;
   uint64_t growth_in(const Room& room) const override;
   Status try_commands(Feed& feed, Attempt& attempt) const override { return write_commands(feed, attempt); }
+  std::vector<ReplayedLog> logs() const override;
   uint64_t bytes() const override { return origin_.bytes(); }
   size_t readers() const override { return origin_.is_aof_folder ? 1 : std::min(origin_.inputs.size(), kMostReaders); }
   Status write(size_t reader, Feed& feed, Attempt& attempt) const override;
@@ -36,7 +38,6 @@ class Contents final : public RestoreData {
   // Of the RDB files.
   std::vector<const Census*> counts() const;
   uint64_t keys() const;
-  Status try_json_commands(Attempt& attempt) const;
   Status write_commands(Feed& feed, Attempt& attempt) const;
   Status check_input(size_t index, Checker& checker, const Run& run);
   Status find_doubled_key(const std::set<uint64_t>& suspects, const Run& run) const;
@@ -46,6 +47,7 @@ class Contents final : public RestoreData {
   Store& store_;
   const Origin origin_;
   const bool skips_modules_;
+  const uint64_t replay_memory_;
   const Selection* selection_ = nullptr;         // null: all keys are restored
   std::vector<std::optional<Census>> censuses_;  // by input; nothing for a file without an RDB
   std::atomic<uint64_t> expired_{0};

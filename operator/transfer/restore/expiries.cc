@@ -150,7 +150,6 @@ class ExpiryPass {
 
 Result<uint64_t> pass_over(const Cluster& cluster, const std::vector<Shard>& shards,
                            std::optional<UnixMillis> checkpoint, Attempt& attempt) {
-  if (const Status sees = check_sees_expired(shards); !sees) return error_of(sees);
   std::atomic<uint64_t> expired{0};
   const Status passed = attempt.run_at_once(shards.size(), [&](size_t i) -> Status {
     ExpiryPass pass(cluster, shards[i], attempt);
@@ -171,15 +170,6 @@ Result<uint64_t> shift_expiries(const Cluster& cluster, const std::vector<Shard>
                                 Attempt& attempt) {
   attempt.progress().begin("shifting expiry times", Progress::Unit::kBytes, 0);
   return pass_over(cluster, shards, checkpoint, attempt);
-}
-
-// The release that has added this line also lets SCAN show expired keys to a restore.
-Status check_sees_expired(const std::vector<Shard>& shards) {
-  for (const Shard& shard : shards) {
-    if (!shard.description.contains("\ntimelines:"))
-      return fail(shard.primary.address.str() + " hides expired keys, since it runs Guccho 0.3.0 or earlier");
-  }
-  return {};
 }
 
 Status try_expiry_commands(Feed& feed) {

@@ -10,8 +10,6 @@ Result<uint64_t> count_expired(const Cluster& cluster, const std::vector<Shard>&
 // Gives each key and each field of a hash the time that it had left at `checkpoint`. Returns as count_expired().
 Result<uint64_t> shift_expiries(const Cluster& cluster, const std::vector<Shard>& shards, UnixMillis checkpoint,
                                 Attempt& attempt);
-// Fails if a node is too old for the two functions above.
-Status check_sees_expired(const std::vector<Shard>& shards);
 // For a rehearsal of shift_expiries().
 Status try_expiry_commands(Feed& feed);
 

@@ -11,9 +11,14 @@ namespace guccho::transfer {
 namespace {
 
 constexpr size_t kLinkBits = size_t{1} << 22;
+constexpr size_t kNameBits = size_t{1} << 26;
 
 size_t link_bit_of(std::string_view key) {
   return std::hash<std::string_view>()(key) % kLinkBits;
+}
+
+size_t name_bit_of(std::string_view key) {
+  return std::hash<std::string_view>()(key) % kNameBits;
 }
 
 bool takes_patterns(const commands::CommandSpec& spec) {
@@ -22,6 +27,12 @@ bool takes_patterns(const commands::CommandSpec& spec) {
 }
 
 }  // namespace
+
+LogSurvey LogSurvey::with_names() {
+  LogSurvey survey([](std::string_view /*key*/) { return true; }, true);
+  survey.named_hashes_.resize(kNameBits);
+  return survey;
+}
 
 Status LogSurvey::add(Arguments command) {
   const commands::CommandSpec* spec = commands::resolve(command);
@@ -58,11 +69,14 @@ void LogSurvey::add_keys(const commands::CommandSpec& spec, Arguments command) {
   for (const std::string_view word : command) bytes += word.size() + commands::kElementOverhead;
   size_t wanted = 0;
   for (const commands::KeyPosition& key : keys_) {
+    if (!named_hashes_.empty()) named_hashes_[name_bit_of(command[key.index])] = true;
     if (!is_wanted_(command[key.index])) continue;
     ++wanted;
     if (!written_.empty()) written_[key_slot(command[key.index]).value] += bytes / keys_.size();
   }
   changes_wanted_keys_ |= wanted != 0;
+  // An AOF of Redis 6 may hold a script itself, and a script may use keys that it does not name.
+  links_all_ |= (spec.categories & commands::kCatScripting) != 0;
   if (keys_.size() > 1 && spec.for_one_key.empty()) add_link(spec, command, wanted);
 }
 
@@ -83,6 +97,10 @@ void LogSurvey::add_link(const commands::CommandSpec& spec, Arguments command, s
 bool LogSurvey::is_linked(std::string_view key) const {
   if (links_all_ || linked_hashes_.empty()) return links_all_;
   return linked_hashes_[link_bit_of(key)] || linked_slots_.contains(key_slot(key));
+}
+
+bool LogSurvey::is_named(std::string_view key) const {
+  return named_hashes_.empty() || named_hashes_[name_bit_of(key)];
 }
 
 void LogSurvey::finish() {

@@ -21,6 +21,9 @@ class LogSurvey {
   LogSurvey(IsWanted is_wanted, bool can_swap, std::span<uint64_t> written = {})
       : is_wanted_(std::move(is_wanted)), can_swap_(can_swap), written_(written) {}
 
+  // Wants all keys, and also notes them for is_named().
+  static LogSurvey with_names();
+
   // Fails for a command that this program does not know.
   Status add(Arguments command);
 
@@ -30,6 +33,8 @@ class LogSurvey {
   uint64_t links_over_slots() const { return links_over_slots_; }
   // True for each linked key, and for a few others.
   bool is_linked(std::string_view key) const;
+  // True for each key that a command names, and for some others.
+  bool is_named(std::string_view key) const;
   // Frees the memory of is_linked(), unless a link may matter.
   void finish();
   // Whether a command names a wanted key, or concerns all keys.
@@ -54,6 +59,7 @@ class LogSurvey {
   bool links_all_ = false;
   SlotSet linked_slots_;
   std::vector<bool> linked_hashes_;
+  std::vector<bool> named_hashes_;  // empty: they are not noted
   uint64_t commands_ = 0;
   Need need_;
   std::map<uint16_t, std::vector<std::string>> samples_;  // by the command's ID

@@ -53,6 +53,11 @@ Status PointInTime::replay(const ShardLog& log, const SlotSet& slots, const IsWa
   if (is_wanted) writer.set_filter([&](Database /*db*/, std::string_view key) { return is_wanted(key); });
   if (Status read = read_keys(log, writer, attempt); !read) return read;
   writer.flush();
+  return replay_commands(log, slots, is_wanted, feed, attempt);
+}
+
+Status PointInTime::replay_commands(const ShardLog& log, const SlotSet& slots, const IsWanted& is_wanted, Feed& feed,
+                                    Attempt& attempt) const {
   Replay replay(feed);
   replay.set_filter(is_wanted);
   // A command that spans the slots is a SWAPDB, after which the survey has left no key to this replay.
@@ -64,7 +69,7 @@ Status PointInTime::replay(const ShardLog& log, const SlotSet& slots, const IsWa
 Result<Spool> PointInTime::replay_apart(const ShardLog& log, const IsWanted& is_wanted, Attempt& attempt,
                                         uint64_t maxmemory) const {
   return run_in_scratch_node([&](Feed& feed) { return replay(log, all_slots(), is_wanted, feed, attempt); }, attempt,
-                             maxmemory);
+                             {.memory_limit = replay_memory_, .maxmemory = maxmemory});
 }
 
 Status PointInTime::check_shard(const ShardLog& log, Checked& checked, Attempt& attempt) const {
@@ -199,6 +204,30 @@ Status PointInTime::try_commands(Feed& feed, Attempt& /*attempt*/) const {
     for (const std::string_view command : {"DUMP", "PTTL"}) feed.add_to_all(Words{command, "guccho-import"});
   }
   return feed.status();
+}
+
+ReplayedLog PointInTime::log_of(const ShardLog& log, const LogSurvey& survey) const {
+  const auto write_commands = [this, &log](const IsWanted& is_wanted, Feed& feed, Attempt& attempt) {
+    feed.tolerate(std::string(kFunctionExists));
+    return replay_commands(log, all_slots(), is_wanted, feed, attempt);
+  };
+  const auto is_replayed = [&log, &survey](std::string_view key) {
+    return log.slots.contains(key_slot(key)) || (survey.needs_other_keys() && survey.is_linked(key));
+  };
+  return {.bytes = log.bytes(),
+          .read_base = [this, &log](KeySink& sink, Attempt& attempt) { return read_keys(log, sink, attempt); },
+          .read_commands = [this, &log](const TakeCommand& take,
+                                        Attempt& attempt) { return read_commands(log, attempt, take); },
+          .write_commands = write_commands,
+          .is_replayed = is_replayed};
+}
+
+std::vector<ReplayedLog> PointInTime::logs() const {
+  std::vector<ReplayedLog> out;
+  for (size_t i = 0; i < checked_.size(); ++i) {
+    if (checked_[i].survey.command_count() != 0) out.push_back(log_of(logs_.shards[i], checked_[i].survey));
+  }
+  return out;
 }
 
 // The linked keys come last, since a FLUSHALL in the log would remove them.

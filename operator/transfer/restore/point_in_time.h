@@ -11,8 +11,12 @@ namespace guccho::transfer {
 
 class PointInTime final : public RestoreData {
  public:
-  PointInTime(Store& store, Backup base, FoundCheckpoint checkpoint, AgeIdentity identity)
-      : store_(store), base_(std::move(base)), checkpoint_(std::move(checkpoint)), identity_(std::move(identity)) {}
+  PointInTime(Store& store, Backup base, FoundCheckpoint checkpoint, const RestoreOrder& order)
+      : store_(store),
+        base_(std::move(base)),
+        checkpoint_(std::move(checkpoint)),
+        identity_(order.identity),
+        replay_memory_(order.replay_memory) {}
 
   std::string name() const override { return base_.id() + " " + time_text(checkpoint_.time()); }
   void describe(Restored& result) const override;
@@ -22,6 +26,7 @@ class PointInTime final : public RestoreData {
   Need need_in(const Room& room) const override;
   uint64_t growth_in(const Room& room) const override;
   Status try_commands(Feed& feed, Attempt& attempt) const override;
+  std::vector<ReplayedLog> logs() const override;
   uint64_t bytes() const override;
   size_t readers() const override { return std::min(logs_.shards.size(), kMostReaders); }
   Status write(size_t reader, Feed& feed, Attempt& attempt) const override;
@@ -44,6 +49,9 @@ class PointInTime final : public RestoreData {
   // Only the keys in `slots` for which `is_wanted` holds, if that is given.
   Status replay(const ShardLog& log, const SlotSet& slots, const IsWanted& is_wanted, Feed& feed,
                 Attempt& attempt) const;
+  Status replay_commands(const ShardLog& log, const SlotSet& slots, const IsWanted& is_wanted, Feed& feed,
+                         Attempt& attempt) const;
+  ReplayedLog log_of(const ShardLog& log, const LogSurvey& survey) const;
   Result<Spool> replay_apart(const ShardLog& log, const IsWanted& is_wanted, Attempt& attempt,
                              uint64_t maxmemory = 0) const;
   Status replay_linked(const ShardLog& log, Checked& checked, Attempt& attempt) const;
@@ -56,6 +64,7 @@ class PointInTime final : public RestoreData {
   const Backup base_;
   const FoundCheckpoint checkpoint_;
   const AgeIdentity identity_;
+  const uint64_t replay_memory_;
   ShardLogs logs_;
   std::deque<Checked> checked_;                                        // by shard
   std::vector<uint64_t> written_ = std::vector<uint64_t>(kSlotCount);  // each survey adds to its own slots

@@ -93,8 +93,6 @@ class Restorer {
 
   // Changes nothing.
   Status check(const std::vector<Shard>& shards, Attempt& attempt) {
-    if (const Status sees = check_sees_expired(shards); !sees && order_.shifts_ttl)
-      return attempt.give_up("--shift-ttl needs newer nodes: " + sees.error().text);
     Result<std::vector<Room>> rooms = ask_rooms(cluster_, shards, attempt.stop());
     if (!rooms) return error_of(rooms);
     rooms_ = std::move(*rooms);
@@ -108,16 +106,48 @@ class Restorer {
     if (order_.shifts_ttl) result_.keys += std::exchange(result_.expired, 0);
     result_.keys_to_delete = 0;
     for (const Shard& shard : shards) result_.keys_to_delete += shard.keys;
-    const Status fits = attempt.give_up_unless(check_rooms(attempt.progress()));
-    return fits ? check_writes(shards, attempt) : fits;
+    Status status = attempt.give_up_unless(check_rooms(attempt.progress()));
+    if (status) status = check_writes(shards, attempt);
+    if (!status || std::exchange(are_logs_tried_, true)) return status;
+    status = try_logs(attempt);
+    return attempt.give_up_unless(status && tried_keys_ ? check_rooms(attempt.progress()) : status);
+  }
+
+  // Without --replace, the keys are those of an interrupted transfer.
+  uint64_t keys_at_stake() const { return order_.replaces && !has_closed_cluster_ ? result_.keys_to_delete : 0; }
+
+  Status try_logs(Attempt& attempt) {
+    const std::vector<ReplayedLog> logs = data_.logs();
+    if (logs.empty()) return {};
+    attempt.progress().begin("trying the commands", Progress::Unit::kBytes, 0);
+    // The checkpoints of an archive have measured its memory already.
+    if (const auto packing = packing_of(rooms_); packing && !order_.time)
+      tried_keys_.emplace(Census(all_slots(), packing), Census(all_slots(), packing));
+    const ScratchOptions options{.memory_limit = order_.replay_memory};
+    for (const ReplayedLog& log : logs) {
+      Status tried = try_log(log, options, tried_keys_ ? &*tried_keys_ : nullptr, attempt);
+      if (tried) continue;
+      if (!lacks_memory(tried.error())) return tried;
+      if (keys_at_stake() != 0) return fail(tried.error().text + ". Give it more, or restore into an empty cluster");
+      attempt.progress().say(tried.error().text + ". The cluster has no key to lose, so a restore tries");
+      tried_keys_.reset();
+    }
+    return {};
+  }
+
+  // A short command can make a large value, which the estimate does not see.
+  uint64_t growth_in(const Room& room) const {
+    if (!tried_keys_) return data_.growth_in(room);
+    const uint64_t after = need_of(room, {&tried_keys_->after}).bytes;
+    return std::max(data_.growth_in(room), after - std::min(after, need_of(room, {&tried_keys_->before}).bytes));
   }
 
   Status check_rooms(Progress& progress) {
+    result_.shares.clear();
     for (const Room& room : rooms_) {
       const Need need = data_.need_in(room);
-      const uint64_t growth = data_.growth_in(room);
-      // Without --replace, the keys are those of an interrupted transfer.
-      const uint64_t at_stake = order_.replaces && !has_closed_cluster_ ? result_.keys_to_delete : 0;
+      const uint64_t growth = growth_in(room);
+      const uint64_t at_stake = keys_at_stake();
       const Result<bool> is_sure = order_.time ? check_room_to_replay(room, need, growth, at_stake)
                                                : check_room_to_replace(room, need, growth, at_stake);
       if (!is_sure) return error_of(is_sure);
@@ -202,6 +232,8 @@ class Restorer {
   Claim claim_;
   std::vector<Room> rooms_;
   bool are_files_checked_ = false;  // a failure of that check ends the restore
+  bool are_logs_tried_ = false;     // likewise
+  std::optional<TriedKeys> tried_keys_;
   bool has_closed_cluster_ = false;
   bool is_written_ = false;
   Restored result_;

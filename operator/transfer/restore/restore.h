@@ -1,4 +1,5 @@
-// `guccho restore`: the files, the rights and the room are checked first, and only then is the cluster touched.
+// `guccho restore`: the cluster is touched only after the files, the rights, the room and each logged command have
+// passed.
 #pragma once
 
 #include "operator/transfer/attempt.h"
@@ -20,6 +21,7 @@ struct RestoreOrder {
   std::optional<UnixMillis> time = std::nullopt;  // in the continuous archive
   AgeIdentity identity = {};
   bool shifts_ttl = false;
+  uint64_t replay_memory = 0;  // as ScratchOptions::memory_limit
 };
 
 struct Restored {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "operator/transfer/merge/payloads.h"
+#include "operator/transfer/restore/log_trial.h"
 #include "operator/transfer/restore/restore.h"
 #include "operator/transfer/target/feed.h"
 #include "operator/transfer/target/room.h"
@@ -29,6 +30,8 @@ class RestoreData {
   virtual uint64_t growth_in(const Room& room) const = 0;
   // Gives a feed in rehearsal enough of the commands to judge the user's rights.
   virtual Status try_commands(Feed& feed, Attempt& attempt) const = 0;
+  // Each log whose commands write() replays. The restore tries them all before it deletes a key.
+  virtual std::vector<ReplayedLog> logs() const = 0;
 
   // For the progress of write().
   virtual uint64_t bytes() const = 0;

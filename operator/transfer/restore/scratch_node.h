@@ -7,8 +7,18 @@
 
 namespace guccho::transfer {
 
-// Returns a snapshot of the result. The node listens on loopback with a random password, and expires nothing.
-Result<Spool> run_in_scratch_node(const Writes& write, Attempt& attempt, uint64_t maxmemory = 0);
+struct ScratchOptions {
+  uint64_t memory_limit = 0;  // of the node's process, in bytes; 0: what this machine can spare
+  uint64_t maxmemory = 0;
+};
+
+// The node listens on loopback with a random password, and expires nothing.
+Status try_in_scratch_node(const Writes& write, Attempt& attempt, const ScratchOptions& options);
+// Also returns a snapshot of the result.
+Result<Spool> run_in_scratch_node(const Writes& write, Attempt& attempt, const ScratchOptions& options);
+// For an error of these two.
+bool lacks_memory(const Error& error);
+
 Status read_spooled_snapshot(const Spool& snapshot, KeySink& sink, const Run& run);
 
 }  // namespace guccho::transfer

@@ -32,8 +32,7 @@ Result<ChosenState> choose_for(Store& store, const RestoreSource& source, const 
 }
 
 Status take_files(RestoreSource& source, Result<Origin> origin, Store& store, const RestoreOrder& order) {
-  if (origin)
-    source.data = std::make_unique<Contents>(store, std::move(*origin), order.skips_modules, order.checks_sums);
+  if (origin) source.data = std::make_unique<Contents>(store, std::move(*origin), order);
   return status_of(origin);
 }
 
@@ -49,7 +48,7 @@ Status take_backup(RestoreSource& source, Store& store, Cluster& cluster, const 
   source.time = state->time();
   if (!state->checkpoint)
     return take_files(source, origin_of_backup(state->backup, store, order.identity), store, order);
-  source.data = std::make_unique<PointInTime>(store, state->backup, *state->checkpoint, order.identity);
+  source.data = std::make_unique<PointInTime>(store, state->backup, *state->checkpoint, order);
   return {};
 }
 

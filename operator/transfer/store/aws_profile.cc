@@ -1,4 +1,5 @@
-// The files' format is INI with nested settings, which general INI readers refuse.
+// The files' format is INI with nested settings. inih cannot read it: it cuts a section's name after 49 bytes, and by
+// default a line, such as that of a session token, after 199.
 #include "operator/transfer/store/aws_profile.h"
 
 #include <fmt/format.h>

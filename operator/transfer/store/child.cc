@@ -1,4 +1,4 @@
-// fork and exec, since posix_spawn cannot tie a child's life to its parent's.
+// By Boost.Process.
 #include "operator/transfer/store/child.h"
 
 #include <fcntl.h>
@@ -9,35 +9,36 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/process/args.hpp>
+#include <boost/process/child.hpp>
+#include <boost/process/environment.hpp>
+#include <boost/process/exe.hpp>
+#include <boost/process/extend.hpp>
+#include <boost/process/search_path.hpp>
 #include <csignal>
 #include <filesystem>
-#include <sstream>
+#include <mutex>
 
 #include "operator/transfer/store/spool.h"
 
 namespace guccho::transfer {
 namespace {
 
-Result<std::string> find_program(const std::string& name) {
+std::string find_program(const std::string& name) {
   std::error_code error;
-  const std::string own_folder = std::filesystem::read_symlink("/proc/self/exe", error).parent_path();
-  std::istringstream folders(own_folder + ":" + environment_variable("PATH"));
-  for (std::string folder; std::getline(folders, folder, ':');) {
-    std::string path = fmt::format("{}/{}", folder, name);
-    if (!folder.empty() && ::access(path.c_str(), X_OK) == 0) return path;
-  }
-  return fail(fmt::format("this needs the program '{}', which is not on the PATH", name));
+  auto folders = boost::this_process::path();
+  folders.emplace(folders.begin(), std::filesystem::read_symlink("/proc/self/exe", error).parent_path().string());
+  std::erase(folders, "");  // it would mean the working directory
+  return boost::process::search_path(name, folders).string();
 }
 
-// Its own session keeps Ctrl-C from it, so the parent can end its work in order.
-[[noreturn]] void become_program(char* const* words, std::array<int, 4> descriptors, pid_t parent) {
-  constexpr int kNotStarted = 127;
+// Runs between fork and exec. Its own session keeps Ctrl-C from the child, so the parent can end its work in order.
+void prepare_child(std::array<int, 4> descriptors, pid_t parent) {
   ::setsid();
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  if (::getppid() != parent) ::raise(SIGKILL);
   for (int& each : descriptors) each = ::fcntl(each, F_DUPFD_CLOEXEC, static_cast<int>(descriptors.size()));
   for (int number = 0; const int each : descriptors) ::dup2(each, number++);
-  if (::getppid() == parent) ::execv(words[0], words);
-  ::_exit(kNotStarted);
 }
 
 }  // namespace
@@ -47,47 +48,59 @@ Descriptor memory_file(std::string_view content) {
   return file && write_all(file.get(), 0, content) ? std::move(file) : Descriptor();
 }
 
+struct Child::Process {
+  boost::process::child child;
+};
+
+Child::Child() : process_(std::make_unique<Process>()) {}
+
+// The library's terminate() does not wait, and would leave a zombie.
 Child::~Child() {
-  if (pid_ <= 0 || exit_status_) return;
-  ::kill(pid_, SIGKILL);
-  ::waitpid(pid_, nullptr, 0);
+  if (has_ended()) return;
+  ::kill(process_->child.id(), SIGKILL);
+  std::error_code error;
+  process_->child.wait(error);
 }
 
 Status Child::start(std::vector<std::string> words, int input, int output, std::string_view secret) {
-  const Result<std::string> path = find_program(words.front());
-  if (!path) return std::unexpected(path.error());
-  name_ = std::exchange(words.front(), *path);
-  std::vector<char*> pointers;
-  for (std::string& word : words) pointers.push_back(word.data());
-  pointers.push_back(nullptr);
+  name_ = words.front();
+  words.erase(words.begin());
+  const std::string path = find_program(name_);
+  if (path.empty()) return fail(fmt::format("this needs the program '{}', which is not on the PATH", name_));
   messages_ = memory_file("");
   const Descriptor secret_file = memory_file(secret);
   if (input < 0 || !messages_ || !secret_file) return file_error(name_);
-  const pid_t parent = ::getpid();
-  pid_ = ::fork();
-  if (pid_ != 0) return pid_ > 0 ? Status() : file_error(name_);
-  become_program(pointers.data(), {input, output < 0 ? messages_.get() : output, messages_.get(), secret_file.get()},
-                 parent);
+  const std::array descriptors = {input, output < 0 ? messages_.get() : output, messages_.get(), secret_file.get()};
+  const auto prepare = [&, parent = ::getpid()](auto& /*executor*/) { prepare_child(descriptors, parent); };
+  // The library waits for the end of a pipe, which the child of another thread could inherit while it is being set up.
+  static std::mutex mutex;
+  const std::lock_guard lock(mutex);
+  std::error_code error;
+  process_->child = boost::process::child(boost::process::exe = path, boost::process::args = words,
+                                          boost::process::extend::on_exec_setup = prepare, error);
+  return error ? fail(fmt::format("{}: {}", path, error.message())) : Status();
 }
 
 bool Child::has_ended() {
-  if (int status = 0; !exit_status_ && ::waitpid(pid_, &status, WNOHANG) == pid_) exit_status_ = status;
-  return exit_status_.has_value();
+  std::error_code error;
+  return !process_->child.running(error);
 }
 
 Status Child::wait() {
   constexpr size_t kShown = 400;
-  if (int status = 0; !exit_status_ && ::waitpid(pid_, &status, 0) == pid_) exit_status_ = status;
-  if (!exit_status_) return file_error(name_);
-  if (*exit_status_ == 0) return {};
-  if (WIFSIGNALED(*exit_status_)) return fail(fmt::format("{} was ended by signal {}", name_, WTERMSIG(*exit_status_)));
+  std::error_code error;
+  process_->child.wait(error);
+  if (error) return fail(fmt::format("{}: {}", name_, error.message()));
+  const int status = process_->child.native_exit_code();
+  if (status == 0) return {};
+  if (WIFSIGNALED(status)) return fail(fmt::format("{} was ended by signal {}", name_, WTERMSIG(status)));
   std::string text;
   (void)read_all(messages_.get(), name_, [&](std::string_view bytes) {
     text = bytes.substr(bytes.size() - std::min(bytes.size(), kShown));
     return Status();
   });
   text.erase(text.find_last_not_of('\n') + 1);
-  return fail(text.empty() ? fmt::format("{} ended with status {}", name_, WEXITSTATUS(*exit_status_)) : text);
+  return fail(text.empty() ? fmt::format("{} ended with status {}", name_, WEXITSTATUS(status)) : text);
 }
 
 }  // namespace guccho::transfer

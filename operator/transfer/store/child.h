@@ -1,9 +1,7 @@
 // Another program that a transfer runs. It is killed with its owner, or with the thread that started it.
 #pragma once
 
-#include <sys/types.h>
-
-#include <optional>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -14,7 +12,7 @@ namespace guccho::transfer {
 
 class Child {
  public:
-  Child() = default;
+  Child();
   Child(const Child&) = delete;
   Child& operator=(const Child&) = delete;
   ~Child();
@@ -27,9 +25,10 @@ class Child {
   Status wait();
 
  private:
+  struct Process;  // keeps Boost's headers out of this one
+
   std::string name_;
-  pid_t pid_ = 0;
-  std::optional<int> exit_status_;
+  std::unique_ptr<Process> process_;
   Descriptor messages_;
 };
 

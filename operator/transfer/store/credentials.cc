@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "node/base/clock.h"
+#include "node/base/encoding.h"
 #include "operator/transfer/store/aws_profile.h"
 #include "operator/transfer/store/s3_replies.h"
 #include "operator/transfer/store/spool.h"
@@ -29,8 +30,11 @@ std::string setting(const char* name) {
 
 // The kubelet replaces the file, so it is read each time.
 Result<std::string> read_token(const std::string& path) {
-  const Result<std::string> token = read_small_file(path);
-  return token ? trimmed(*token) : token;
+  const Result<std::string> bytes = read_small_file(path);
+  if (!bytes) return std::unexpected(bytes.error());
+  const Result<std::string> token = text_of_file(*bytes);
+  if (!token) return fail(fmt::format("{}: {}", path, token.error().text));
+  return trimmed(*token);
 }
 
 Result<std::string> body_of(Http& http, const HttpRequest& request) {
@@ -53,8 +57,9 @@ Result<AccessKey> by_web_identity(Http& http, const std::string& token_file, con
                                        {"WebIdentityToken", *token}});
   const Result<std::string> body = body_of(http, {.method = "POST", .url = url, .body = form});
   if (!body) return std::unexpected(body.error());
-  const XmlElement answer = parse_xml(*body);
-  return AccessKey{answer.find("AccessKeyId"), answer.find("SecretAccessKey"), answer.find("SessionToken")};
+  const pugi::xml_document answer = parse_xml(*body);
+  return AccessKey{find_text(answer, "AccessKeyId"), find_text(answer, "SecretAccessKey"),
+                   find_text(answer, "SessionToken")};
 }
 
 Result<AccessKey> by_pod_identity(Http& http, const std::string& url) {

@@ -1,12 +1,11 @@
-// By OpenSSL.
+// By OpenSSL, with Abseil for the text forms.
 #include "operator/transfer/store/digest.h"
 
-#include <fmt/format.h>
+#include <absl/strings/escaping.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 #include <openssl/sha.h>
 
-#include <array>
 #include <new>
 
 namespace guccho::transfer {
@@ -22,7 +21,7 @@ void Sha256::add(std::string_view bytes) {
 std::string Sha256::finish() {
   std::string digest(SHA256_DIGEST_LENGTH, '\0');
   EVP_DigestFinal_ex(context_.get(), reinterpret_cast<unsigned char*>(digest.data()), nullptr);
-  return hexadecimal(digest);
+  return absl::BytesToHexString(digest);
 }
 
 std::string sha256_of(std::string_view bytes) {
@@ -32,11 +31,11 @@ std::string sha256_of(std::string_view bytes) {
 }
 
 std::string md5_in_base64(std::string_view bytes) {
-  std::array<unsigned char, 16> digest{};
-  if (EVP_Digest(bytes.data(), bytes.size(), digest.data(), nullptr, EVP_md5(), nullptr) != 1) return "";
-  std::array<char, 25> text{};
-  EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()), digest.data(), digest.size());
-  return text.data();
+  constexpr size_t kMd5Bytes = 16;
+  std::string digest(kMd5Bytes, '\0');
+  auto* const out = reinterpret_cast<unsigned char*>(digest.data());
+  return EVP_Digest(bytes.data(), bytes.size(), out, nullptr, EVP_md5(), nullptr) == 1 ? absl::Base64Escape(digest)
+                                                                                       : "";
 }
 
 std::string hmac_sha256(std::string_view key, std::string_view bytes) {
@@ -44,12 +43,6 @@ std::string hmac_sha256(std::string_view key, std::string_view bytes) {
   HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()), reinterpret_cast<const unsigned char*>(bytes.data()),
        bytes.size(), reinterpret_cast<unsigned char*>(digest.data()), nullptr);
   return digest;
-}
-
-std::string hexadecimal(std::string_view bytes) {
-  std::string out;
-  for (const char byte : bytes) out += fmt::format("{:02x}", static_cast<unsigned char>(byte));
-  return out;
 }
 
 }  // namespace guccho::transfer

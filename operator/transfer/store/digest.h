@@ -25,6 +25,5 @@ std::string sha256_of(std::string_view bytes);
 std::string md5_in_base64(std::string_view bytes);
 // 32 bytes.
 std::string hmac_sha256(std::string_view key, std::string_view bytes);
-std::string hexadecimal(std::string_view bytes);
 
 }  // namespace guccho::transfer

@@ -84,7 +84,7 @@ class S3File final : public NewFile {
   Status upload_in_parts(const std::function<void(uint64_t)>& stored) {
     const Result<HttpReply> begun = client_.call({.method = "POST", .key = key_, .query = {{"uploads", ""}}});
     if (!begun) return std::unexpected(begun.error());
-    const Query upload = {{"uploadId", parse_xml(begun->body).find("UploadId")}};
+    const Query upload = {{"uploadId", find_text(parse_xml(begun->body), "UploadId")}};
     const Result<std::string> parts = send_parts(upload, stored);
     Status done = parts ? complete(upload, *parts) : std::unexpected(parts.error());
     if (!done) (void)client_.call({.method = "DELETE", .key = key_, .query = upload, .cleans_up = true});

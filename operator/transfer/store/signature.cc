@@ -1,6 +1,10 @@
 // The canonical request, and the chain of keys that signs it.
+//
+// CURLOPT_AWS_SIGV4 of curl 7.88 cannot do this job. It sorts x-amz-server-side-encryption behind the header with the
+// KMS key, and it signs a header that the request removes, such as Expect.
 #include "operator/transfer/store/signature.h"
 
+#include <absl/strings/escaping.h>
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
@@ -52,7 +56,7 @@ Headers signed_headers(Headers headers, const SignedParts& request, const Access
     signature = hmac_sha256(signature, part);
   }
   headers["authorization"] = fmt::format("AWS4-HMAC-SHA256 Credential={}/{},SignedHeaders={},Signature={}", key.id,
-                                         scope, names, hexadecimal(signature));
+                                         scope, names, absl::BytesToHexString(signature));
   return headers;
 }
 

@@ -9,7 +9,6 @@
 #include "node/resp/parser.h"
 #include "node/resp/reply_reader.h"
 #include "node/resp/writer.h"
-#include "operator/transfer/keys/indexes.h"
 #include "operator/transfer/keys/key_sink.h"
 
 namespace guccho::transfer {
@@ -62,7 +61,8 @@ bool Feed::is_tolerated(const Error& error) const {
   return !tolerated_.empty() && is_reply(error, tolerated_);
 }
 
-// A node of 0.2.0 closes an idle connection after its `timeout`. An empty line needs no right, and gets no reply.
+// A node's `timeout` spares only attached connections, and a rehearsal has none. An empty line needs no right, and gets
+// no reply.
 void Feed::keep_alive() {
   constexpr Millis kPeriod{250};
   const Instant now = monotonic_now();
@@ -78,7 +78,7 @@ void Feed::fail_with(const Status& status) {
   const auto is = [&](std::string_view code) { return is_reply(status.error(), code); };
   const bool passes = is_passing_refusal(status.error());
   status_ = is("") && !passes && mode_ == Mode::kWrite ? attempt_.give_up_unless(status) : status;
-  if (is("OOM")) status_ = fail("the cluster is too small: " + status.error().text);
+  if (is("OOM")) status_ = fail(std::string(kTooSmall) + status.error().text);
 }
 
 Feed::Batch& Feed::batch_for(Lane& lane, Database db) {
@@ -120,24 +120,13 @@ void Feed::add_to_all(Arguments request, std::string_view tolerated) {
   }
 }
 
-// Release 0.3.0 answers with a syntax error, which matters only if there are indexes.
 void Feed::add_indexes(std::string_view catalog) {
   if (take_indexes_) return take_indexes_(catalog);
-  add_to_all(Words{"CLUSTER", "INTAKEMARK", "INDEXES", catalog},
-             has_indexes(catalog).value_or(true) ? "" : "ERR syntax error");
+  add_to_all(Words{"CLUSTER", "INTAKEMARK", "INDEXES", catalog});
 }
 
-// Release 0.4.0 can only keep the newest catalog, and would drop its own definitions for an empty one.
 void Feed::set_current_indexes(std::string_view catalog) {
-  for (Lane& lane : lanes_) {
-    settle(lane);
-    if (!status_) return;
-    Status done = status_of(lane.node.call({"CLUSTER", "INTAKEMARK", "INDEXES", catalog, "CURRENT"}));
-    const auto is_unknown = [&] { return !done && is_reply(done.error(), "ERR syntax error"); };
-    if (is_unknown() && !catalog.empty())
-      done = status_of(lane.node.call({"CLUSTER", "INTAKEMARK", "INDEXES", catalog}));
-    if (!is_unknown() || has_indexes(catalog).value_or(true)) fail_with(done);
-  }
+  add_to_all(Words{"CLUSTER", "INTAKEMARK", "INDEXES", catalog, "CURRENT"});
 }
 
 void Feed::send_if_full(Lane& lane) {
@@ -145,7 +134,7 @@ void Feed::send_if_full(Lane& lane) {
 }
 
 void Feed::advance(Lane& lane) {
-  keep_alive();
+  if (mode_ == Mode::kRehearsal) keep_alive();
   if (status_) fail_with(lane.node.write(lane.filling.bytes.view()));
   for (size_t i = 0; i < lane.sent.requests && status_; ++i) {
     const Result<std::string_view> reply = lane.node.reply();

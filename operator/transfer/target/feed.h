@@ -14,6 +14,9 @@ namespace guccho::transfer {
 // that is behind makes the same move later, so this refusal of a library passes.
 inline constexpr std::string_view kFunctionExists = "ERR Function ";
 
+// A feed puts this text before a node's OOM error.
+inline constexpr std::string_view kTooSmall = "the cluster is too small: ";
+
 // A node answers so while the cluster changes.
 bool is_passing_refusal(const Error& error);
 

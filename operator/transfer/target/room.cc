@@ -27,7 +27,7 @@ std::string mebibytes_text(uint64_t bytes) {
 }
 
 // Clients fill a node up to the line `rest`. A transfer may use two more bands, which leaves one for its requests.
-uint64_t room_within_memory_limit(std::string_view info, bool may_exceed) {
+uint64_t room_within_memory_limit(std::string_view info) {
   // An empty node has 1.2 MiB. A generous figure would refuse a small, full node its own backup.
   constexpr uint64_t kStaticData = uint64_t{1536} << 10;
   const MemoryLines lines = MemoryLines::of(info_count(info, "mem_limit"));
@@ -40,19 +40,17 @@ uint64_t room_within_memory_limit(std::string_view info, bool may_exceed) {
   const uint64_t unfilled_backlog =
       info_count(info, "repl_backlog_active") *
       minus_or_zero(info_count(info, "repl_backlog_size"), info_count(info, "mem_account_replication"));
-  return std::max<uint64_t>(1, minus_or_zero(at_rest + (may_exceed ? 2 * lines.band : 0), unfilled_backlog));
+  return std::max<uint64_t>(1, minus_or_zero(at_rest + 2 * lines.band, unfilled_backlog));
 }
 
 void read_memory_limits(std::string_view info, Room& room) {
-  room.may_exceed_maxmemory = !info_field(info, "guccho_version").starts_with("0.2.");
-  room.lacks_json = !room.may_exceed_maxmemory || info_field(info, "guccho_version").starts_with("0.3.");
-  room.lacks_bloom = info_field(info, "replica_lacks_bloom").empty();
+  room.may_exceed_maxmemory = true;
   room.has_replica_without_bloom = info_count(info, "replica_lacks_bloom") != 0;
   room.has_replica_without_json = info_count(info, "replica_lacks_json") != 0;
   room.has_replica_without_field_expiry = info_count(info, "replica_lacks_field_expiry") != 0;
   room.workers = static_cast<uint16_t>(info_count(info, "worker_threads"));
   room.maxmemory = info_count(info, "maxmemory");
-  room.within_memory_limit = room_within_memory_limit(info, room.may_exceed_maxmemory);
+  room.within_memory_limit = room_within_memory_limit(info);
   room.evicted_keys = info_count(info, "evicted_keys");
   room.evicts = info_field(info, "maxmemory_policy").starts_with("allkeys");
   if (const uint64_t limit = info_count(info, "mem_data_limit"); limit != 0)
@@ -175,18 +173,13 @@ Need need_of(const Room& room, const std::vector<const Census*>& counts) {
 }
 
 Status check_room(const Room& room, const Need& need) {
-  if (need.json && room.lacks_json)
-    return fail(fmt::format("JsonUnknown: there are JSON documents or indexes, and {} is older than 0.4.0", room.name));
   if (need.json && room.has_replica_without_json) {
     return fail(
-        fmt::format("JsonUnknown: there are JSON documents or indexes, and a replica of {} is not Guccho 0.4.0 "
-                    "or later",
-                    room.name));
+        fmt::format("JsonUnknown: there are JSON documents or indexes, and a replica of {} is not Guccho", room.name));
   }
-  if (need.bloom && (room.lacks_bloom || room.has_replica_without_bloom)) {
-    return fail(
-        fmt::format("TypeUnknown: there are Bloom filters or suggestions, and {}{} is not Guccho 0.5.0 or later",
-                    room.lacks_bloom ? "" : "a replica of ", room.name));
+  if (need.bloom && room.has_replica_without_bloom) {
+    return fail(fmt::format("TypeUnknown: there are Bloom filters or suggestions, and a replica of {} is not Guccho",
+                            room.name));
   }
   if (need.field_expiry && room.has_replica_without_field_expiry) {
     return fail(

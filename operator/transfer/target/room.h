@@ -15,13 +15,12 @@ struct Room {
   uint64_t maxmemory = 0;
   uint64_t within_memory_limit = 0;  // the data that leaves the node room to work
   uint64_t longest_argument = 0;
-  bool may_exceed_maxmemory = false;  // while it is filled; nodes of 0.2.0 do not
+  // While it is filled. False without the right to INFO, since `maxmemory` may then be the memory limit.
+  bool may_exceed_maxmemory = false;
   store::PackedLimits packing = {};
   uint64_t evicted_keys = 0;                    // so far
   std::optional<uint64_t> free = std::nullopt;  // beside its present data; nullopt: no limit
   bool evicts = false;
-  bool lacks_json = false;
-  bool lacks_bloom = false;
   // So the primary refuses the first such value of its shard.
   bool has_replica_without_json = false;
   bool has_replica_without_bloom = false;

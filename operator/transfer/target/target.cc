@@ -22,6 +22,7 @@ Result<Target> Target::open(Cluster& cluster, Attempt& attempt) {
     if (!member.is_primary || (member.has_failed && member.slots.empty())) continue;
     Result<Connection> node = cluster.connect(member, attempt.stop());
     if (!node) return error_of(node);
+    if (const Status known = check_release(*node); !known) return attempt.give_up(known.error().text);
     Result<Shard> shard = shard_of(member, node->call({"CLUSTER", "INTAKE", "GET"}));
     if (!shard) return is_reply(shard.error(), "ERR") ? attempt.give_up(shard.error().text) : error_of(shard);
     out.shards_.push_back(std::move(*shard));

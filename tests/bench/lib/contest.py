@@ -2,14 +2,12 @@
 
 import statistics
 from collections.abc import Callable, Mapping
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 OURS, BEFORE = "Guccho", "before"  # the labels of this build and of the one that it is compared with
 
-Key = TypeVar("Key")
 
-
-def take_turns(runs: Mapping[Key, Callable[[], float]], rounds: int) -> dict[Key, float]:
+def take_turns[Key](runs: Mapping[Key, Callable[[], float]], rounds: int) -> dict[Key, float]:
     """The median of each contestant. Each round begins with another one, so other work of the machine falls on all."""
     order = list(runs)
     samples: dict[Key, list[float]] = {key: [] for key in order}

@@ -6,7 +6,7 @@ import os
 import random
 import time
 
-from integration.lib.server import GUCCHO, REDIS
+from integration.lib.server import CACHE, REDIS
 
 from . import peers
 from .load import load, random_text
@@ -21,7 +21,7 @@ OURS, REDIS_7 = "Guccho", "Redis 7.0"
 
 def servers():
     """Returns the kinds of server to measure, by their label."""
-    kinds = {OURS: GUCCHO, REDIS_7: REDIS}
+    kinds = {OURS: CACHE, REDIS_7: REDIS}
     for name in ("redis", "valkey"):
         if peer := peers.find(name):
             kinds[peer.label] = peer.kind

@@ -4,7 +4,7 @@ replica, one worker, no persistence."""
 import sys
 
 from integration.lib.cluster import Cluster
-from integration.lib.server import GUCCHO, REDIS
+from integration.lib.server import CACHE, REDIS
 
 SYNC_SECONDS = 600
 
@@ -41,7 +41,7 @@ class Pair:
 
     def __enter__(self):
         try:
-            for kind in (REDIS, GUCCHO):
+            for kind in (REDIS, CACHE):
                 self.nodes.append(Node(kind, **self._options))
         except BaseException:
             self.__exit__()

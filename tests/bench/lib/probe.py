@@ -28,7 +28,7 @@ class Probe(threading.Thread):
         self._connections: dict[int, Connection] = {}
         self._ending, self._failure = threading.Event(), ""
 
-    def __enter__(self) -> "Probe":
+    def __enter__(self) -> Probe:
         self._turn()  # finds the owners
         self.longest = 0.0
         self.start()

@@ -3,7 +3,7 @@ server's: only the process' own CPU time is divided by the operations."""
 
 import resource
 
-from integration.lib.server import GUCCHO
+from integration.lib.server import CACHE
 
 from .load import load, measure, medians
 from .pair import Node, say
@@ -28,7 +28,7 @@ def rows(names, rounds, scale):
     nodes = []
     try:
         for workers in (1, 2):
-            nodes.append(Node(GUCCHO, workers=workers))
+            nodes.append(Node(CACHE, workers=workers))
         for node in nodes:
             load(node.primary.port, DATA["keys"]())
         operations = int(OPERATIONS * scale)

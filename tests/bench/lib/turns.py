@@ -2,7 +2,7 @@
 
 import time
 
-from integration.lib.server import GUCCHO
+from integration.lib.server import CACHE
 from integration.lib.wait import until
 
 from .load import Background, benchmark, load, random_text
@@ -104,7 +104,7 @@ def rows(names, scale):
     wanted = [name for name in CASES if name in names]
     if not wanted:
         return
-    node = Node(GUCCHO)
+    node = Node(CACHE)
     try:
         for name in wanted:
             say(name)

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Shows that the random comparison finds bugs: each patch in mutants/ puts one into a copy of the node, and generator/run.py must
 find a difference within the number of commands that the patch names. Run by hand: a copy of the node is built (quickly
 where ccache has its objects), then again for each patch.

@@ -3,7 +3,7 @@
 import contextlib
 import os
 
-from integration.lib.router import routed_cluster, with_router_port
+from integration.lib.router import routed_cluster
 from integration.lib.server import Server
 
 from . import fetch, go_redis, redis_py
@@ -34,8 +34,7 @@ def run(kind, exclusions, only=None):
         alone, cluster = Server(kind, cluster=False), routed_cluster(3, 1)
         stack.callback(alone.remove)
         stack.callback(cluster.remove)
-        # redis-py's suite would take the other port of a node alone for a cluster, by its cluster_enabled:1.
-        ports = {"alone": with_router_port(alone).start().router_port, "3+3": cluster.start().form().servers[0].router_port}
+        ports = {"alone": alone.start().port, "3+3": cluster.start().form().servers[0].router_port}
         for shape in only or ports:
             parts = {"go-redis": run_go(ports[shape], exclusions),
                      **{f"RESP{protocol}": run_python(ports[shape], protocol, exclusions) for protocol in (2, 3)}}

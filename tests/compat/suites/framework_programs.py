@@ -9,7 +9,6 @@ from pathlib import Path
 from . import fetch
 
 SOURCES = Path(__file__).resolve().parent.parent / "frameworks"
-NODE = os.environ.get("GUCCHO_NODE", "node")  # ./dev chooses one that is new enough
 
 
 def once(name, sources, install):
@@ -37,12 +36,9 @@ def python(requirements):
 
 def node(name, packages, program="node/jobs.mjs"):
     def install(folder):
-        runtime = Path(shutil.which(NODE))
-        fetch.run("npm", "install", "--silent", "--no-audit", "--no-fund", "--ignore-scripts", cwd=folder,
-                  env=dict(os.environ, PATH=f"{runtime.parent}:{os.environ['PATH']}"))
-        (folder / "node").symlink_to(runtime)
+        fetch.run("npm", "install", "--silent", "--no-audit", "--no-fund", "--ignore-scripts", cwd=folder)
     folder = once(name, [packages, program], install)
-    return [folder / "node", folder / Path(program).name]
+    return ["node", folder / Path(program).name]
 
 
 def go(name="go", program="go/main.go"):
@@ -54,7 +50,7 @@ def go(name="go", program="go/main.go"):
 def java(name="java", sources="java", main="Jobs"):
     def install(folder):
         fetch.run("mvn", "-q", "-B", "dependency:copy-dependencies", "-DoutputDirectory=.", cwd=folder)
-        fetch.run("javac", "-cp", "*", f"{main}.java", cwd=folder)
+        fetch.run("javac", "--release", "25", "-cp", "*", f"{main}.java", cwd=folder)
     folder = once(name, [f"{sources}/pom.xml", f"{sources}/{main}.java"], install)
     return ["java", "-XX:TieredStopAtLevel=1", "-cp", f"{folder}:{folder}/*", main]
 

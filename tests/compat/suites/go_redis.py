@@ -12,7 +12,7 @@ from .report import FAILED, PASSED, SKIPPED
 from integration.lib.cluster import Cluster
 from integration.lib.server import REDIS, Server
 
-MODULE, VERSION = "github.com/redis/go-redis/v9", "v9.23.0"
+MODULE, VERSION = "github.com/redis/go-redis/v9", "v9.24.1"
 REDIS_VERSION = "7.2"  # newer commands are skipped
 # Specs about modules, sentinels, rings of plain servers, and TLS with the certificates of its containers.
 OTHER_FILES = ["search", "json", "timeseries", "probabilistic", "vectorset", "sentinel", "ring", "tls"]

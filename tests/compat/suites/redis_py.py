@@ -10,8 +10,8 @@ from .report import FAILED
 from integration.lib import ports
 from integration.lib.cluster import Cluster
 
-VERSION = "8.1.0"
-REQUIREMENTS = ["pytest==9.2.0", "pytest-asyncio==1.5.0", "pytest-timeout==2.4.0", "mock==5.2.0", "numpy==2.4.6", "ujson==5.11.0"]
+VERSION = "8.2.1"
+REQUIREMENTS = ["pytest==9.2.0", "pytest-asyncio==1.5.0", "pytest-timeout==2.4.0", "mock==5.2.0", "numpy==2.6.0", "ujson==6.1.0"]
 # The files that talk to a cluster; each is there once more for asyncio. The others want modules, TLS of a certain
 # directory, sentinels, or no server at all.
 TOPICS = ["cache", "client", "cluster", "cluster_transaction", "command_parser", "command_policies", "commands", "encoding",

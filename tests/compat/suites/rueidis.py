@@ -7,7 +7,7 @@ from . import fetch
 from .report import FAILED, PASSED
 from integration.lib.cluster import Cluster
 
-MODULE, VERSION = "github.com/redis/rueidis", "v1.0.79"
+MODULE, VERSION = "github.com/redis/rueidis", "v1.0.80"
 # The second runs without its pipelining, the third as a client of Redis 5: RESP2, no caching.
 TESTS = ["TestClusterClientIntegration", "TestClusterClientIntegrationWithPool", "TestCluster5ClientIntegration"]
 SUITE_SECONDS = 900

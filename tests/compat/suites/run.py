@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Runs the test suites that client libraries bring, against clusters of our nodes, and compares with the lists of tests that
 cannot pass (exclusions/*.txt). Fails when a test fails that is not listed, or does not fail although it is.
 

@@ -11,7 +11,7 @@ from compat import moving
 from compat.valkey.held import expect_same_data
 from integration.lib.case import Case
 from integration.lib.marks import slow
-from integration.lib.server import BINARIES, GUCCHO, ROOT, VALKEY
+from integration.lib.server import BINARIES, GUCCHO, REDIS, ROOT, VALKEY
 from integration.lib.slots import names_in
 from integration.lib.transfer import LIBRARY, everything, expect_same
 from integration.lib.wait import until
@@ -58,6 +58,8 @@ class Load(threading.Thread):
 class Moving(Case):
     def type_in(self, section, old, new, **more):
         names = {"OLD": f"127.0.0.1:{old.port}", "NEW": f"127.0.0.1:{new.port}", **more}
+        if old.password:
+            names["REDISCLI_AUTH"] = old.password
         done = subprocess.run(["bash", "-ec", SECTIONS[section]], env=os.environ | names, capture_output=True, text=True,
                               timeout=90, check=False)
         self.assertEqual(done.returncode, 0, f"{section}: {done.stdout[-2000:]}{done.stderr}")
@@ -88,6 +90,7 @@ class Moving(Case):
         new = [self.server(kind, **SETTINGS) for _ in old]
         self.type_in("Check before", old[0], new[0])
         for primary, server in zip(old[:3] * 2, new, strict=True):
+            self.type_in("Add a node", primary, server)
             self.type_in("Add replicas", primary, server)
         cluster.servers += new
         cluster.wait_healthy(90)
@@ -112,11 +115,33 @@ class Moving(Case):
             expect_same_data(*cluster.servers[shard::3])
 
     @slow
+    def test_with_a_password_a_shard_becomes_ours_and_theirs_again(self):
+        for theirs in (REDIS, VALKEY):
+            cluster = self.cluster(3, 0, kinds=[theirs] * 3, password="secret", **SETTINGS)
+            old = cluster.servers[0]
+            old.call("SET", "b", "kept")
+            for kind in (GUCCHO, theirs):
+                new = self.server(kind, password="secret", **SETTINGS)
+                cluster.servers.append(new)
+                for section in ("Add a node", "Add replicas"):
+                    self.type_in(section, old, new)
+                cluster.wait_healthy(90)
+                self.type_in("Hand over", old, new)
+                cluster.wait_healthy()
+                self.assertEqual((new.role(), new.call("GET", "b")), ("master", b"kept"))
+                self.type_in("Remove the old nodes", old, new)
+                cluster.servers.remove(old)
+                old.remove()
+                old = new
+            cluster.remove()
+
+    @slow
     def test_slots_come_over_and_go_back(self):
         old = self.cluster(1, 0, kinds=[VALKEY], **SETTINGS).servers[0]
         with self.checking_load(old, names_in(0, 39, 8)):
             for kind, slots in ((GUCCHO, "41"), (VALKEY, "40")):
                 new = self.server(kind, **SETTINGS)
+                self.type_in("Add a node", old, new)
                 self.type_in("Or reshard", old, new, SLOTS=slots)
                 until(lambda old=old: old.call("DBSIZE") == 0, 10, "all keys have left")
                 old = new

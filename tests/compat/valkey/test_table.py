@@ -55,6 +55,7 @@ class Table(Case):
 
     def test_examples(self):
         server = self.server(GUCCHO, cluster=False)
+        server.call("CONFIG", "SET", "cluster-enabled", "yes")
         server.call("SET", "k", 1)
         for row in ROWS:
             if "example" in row:

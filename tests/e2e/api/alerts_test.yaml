@@ -144,6 +144,13 @@ tests:
       - {series: 'guccho_slots_owned{namespace="web", cluster="shop", pod="shop-0-0"}', values: '16384x11'}
       - {series: 'guccho_acknowledge_copies{namespace="web", cluster="shop", pod="shop-1-0"}', values: '1x11'}
       - {series: 'guccho_slots_owned{namespace="web", cluster="shop", pod="shop-1-0"}', values: '0x11'}
+      - {series: 'redis_cluster_known_nodes{namespace="web", cluster="shop", pod="shop-0-0"}', values: '2x11'}
+      - {series: 'redis_cluster_size{namespace="web", cluster="shop", pod="shop-0-0"}', values: '1x11'}
+      # A cluster without replicas.
+      - {series: 'guccho_acknowledge_copies{namespace="web", cluster="solo", pod="solo-0-0"}', values: '1x11'}
+      - {series: 'guccho_slots_owned{namespace="web", cluster="solo", pod="solo-0-0"}', values: '16384x11'}
+      - {series: 'redis_cluster_known_nodes{namespace="web", cluster="solo", pod="solo-0-0"}', values: '1x11'}
+      - {series: 'redis_cluster_size{namespace="web", cluster="solo", pod="solo-0-0"}', values: '1x11'}
     alert_rule_test:
       - {eval_time: 2m, alertname: GucchoOneCopy}
       - eval_time: 4m
@@ -221,7 +228,7 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'redis_memory_used_bytes{namespace="web", cluster="shop", pod="shop-0-0"}', values: '95x20'}
-      - {series: 'redis_memory_max_bytes{namespace="web", cluster="shop", pod="shop-0-0"}', values: '100x20'}
+      - {series: 'guccho_memory_data_limit_bytes{namespace="web", cluster="shop", pod="shop-0-0"}', values: '100x20'}
       - {series: 'guccho_slots_owned{namespace="web", cluster="shop", pod="shop-0-0"}', values: '1x20'}
       - series: 'redis_instance_info{namespace="web", cluster="shop", pod="shop-0-0", maxmemory_policy="noeviction"}'
         values: '1x20'
@@ -238,14 +245,14 @@ tests:
         values: '1x20'
       - {series: 'guccho_memory_data_limit_bytes{namespace="web", cluster="endless", pod="endless-0-0"}', values: '0x20'}
       - {series: 'redis_memory_used_bytes{namespace="web", cluster="lasting", pod="lasting-0-0"}', values: '95x20'}
-      - {series: 'redis_memory_max_bytes{namespace="web", cluster="lasting", pod="lasting-0-0"}', values: '100x20'}
+      - {series: 'guccho_memory_data_limit_bytes{namespace="web", cluster="lasting", pod="lasting-0-0"}', values: '100x20'}
       - {series: 'guccho_slots_owned{namespace="web", cluster="lasting", pod="lasting-0-0"}', values: '1x20'}
       - series: 'redis_instance_info{namespace="web", cluster="lasting", pod="lasting-0-0", maxmemory_policy="volatile-lru"}'
         values: '1x20'
       - {series: 'redis_db_keys{namespace="web", cluster="lasting", pod="lasting-0-0"}', values: '100x20'}
       - {series: 'redis_db_keys_expiring{namespace="web", cluster="lasting", pod="lasting-0-0"}', values: '2x20'}
       - {series: 'redis_memory_used_bytes{namespace="web", cluster="cache", pod="cache-0-0"}', values: '95x20'}
-      - {series: 'redis_memory_max_bytes{namespace="web", cluster="cache", pod="cache-0-0"}', values: '100x20'}
+      - {series: 'guccho_memory_data_limit_bytes{namespace="web", cluster="cache", pod="cache-0-0"}', values: '100x20'}
       - {series: 'guccho_slots_owned{namespace="web", cluster="cache", pod="cache-0-0"}', values: '1x20'}
       - series: 'redis_instance_info{namespace="web", cluster="cache", pod="cache-0-0", maxmemory_policy="volatile-lru"}'
         values: '1x20'

@@ -81,12 +81,23 @@ class Jobs(unittest.TestCase):
         return (self.world.call("GET", f"{CORE}/pods/{cluster}-0-0")["status"]["podIP"],
                 base64.b64decode(self.world.call("GET", f"{CORE}/secrets/{cluster}-app")["data"]["password"]).decode())
 
+    def mount_secrets(self, job: Object) -> str:
+        """Returns the folder that stands for the container's /etc/guccho."""
+        root = self.world.folder / job["metadata"]["uid"]
+        for volume in (each for each in job["spec"]["template"]["spec"]["volumes"] if "secret" in each):
+            data = self.world.call("GET", f"{CORE}/secrets/{volume['secret']['secretName']}")["data"]
+            (root / volume["name"]).mkdir(parents=True, exist_ok=True)
+            for item in volume["secret"]["items"]:
+                (root / volume["name"] / item["path"]).write_bytes(base64.b64decode(data[item["key"]]))
+        return str(root)
+
     def run_command(self, job: Object) -> Object:
         """Returns the state of the container afterwards."""
         cluster, result = job["metadata"]["labels"]["guccho.io/transfer-for"], self.world.folder / "result"
         address, password = self.login(cluster)
+        secrets = self.mount_secrets(job)
         words = [word.replace(f"$({cluster.upper()}_SERVICE_HOST)", address).replace("=/backups", f"={self.world.folder}")
-                 .replace("/dev/termination-log", str(result))
+                 .replace("/dev/termination-log", str(result)).replace("=/etc/guccho", f"={secrets}")
                  for word in job["spec"]["template"]["spec"]["containers"][0]["args"]]
         done = subprocess.run([f"{BINARIES}/guccho", *words], env=os.environ | {"GUCCHO_PASSWORD": password},
                               capture_output=True, text=True, check=False)
@@ -132,6 +143,7 @@ class Jobs(unittest.TestCase):
 
     def test_an_object_that_comes_back_finds_its_backup(self) -> None:
         job = self.back_up("saved")
+        self.assertIn("--from=rediss://[$(SHOP_SERVICE_HOST)]:6379", job["spec"]["template"]["spec"]["containers"][0]["args"])
         self.complete(job)
         before = self.status("saved", "time")
         self.assertIn(before["id"], self.event("shop", "BackupCompleted"))
@@ -204,11 +216,13 @@ class Jobs(unittest.TestCase):
         self.start("told", backup={"storeName": "disk", "archive": {}})
         self.job("told-archive")
         address, password = self.login("told")
+        series = "archive." + self.world.call("GET", f"{CLUSTERS}/told")["metadata"]["uid"][:8]
+        archiver = ("id", "chain", series, "", "", 0)
         with Connection(6379, address) as connection:
             connection.call("AUTH", password)
-            connection.call("CLUSTER", "ARCHIVE", "REPORT", 600_000)
+            connection.call("CLUSTER", "ARCHIVE", "REPORT", 600_000, *archiver)
             self.assertIn("no checkpoint is known since", self.event("told", "Stale"))
-            connection.call("CLUSTER", "ARCHIVE", "REPORT", 0)
+            connection.call("CLUSTER", "ARCHIVE", "REPORT", 0, *archiver)
         soon(lambda: self.world.status("told")["archive"]["phase"] == "Current", "the archive is current")
         self.assertEqual(self.world.status("told")["archive"].keys(), {"phase", "lastCheckpoint"})
         soon(lambda: all(each["reason"] != "Stale" for each in self.world.status("told")["conditions"]), "the condition ends")

@@ -96,11 +96,11 @@ class WithForeignDefinitions(ReleaseCase):
 
 class Rollback(ReleaseCase):
     def earlier_chart(self) -> Path:
-        """It is of version 0.2.0, has no admission policy, and its CRD lacks the field `username`."""
+        """It is of version 0.5.0, has no admission policy, and its CRD lacks the field `username`."""
         chart = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="guccho-chart-")), "chart")
         shutil.copytree(CHART, chart)
         (chart / "templates" / "downgrade-guard.yaml").unlink()
-        for name, old, new in (("Chart.yaml", r"appVersion: .*", "appVersion: 0.2.0"),
+        for name, old, new in (("Chart.yaml", r"appVersion: .*", "appVersion: 0.5.0"),
                                ("files/redisusers.guccho.io.yaml", " username:", " other:")):
             (chart / name).write_text(re.sub(old, new, (chart / name).read_text()))
         return chart
@@ -134,4 +134,4 @@ class Rollback(ReleaseCase):
         self.server.kubectl("delete", "validatingadmissionpolicybinding", "default-g-operator-downgrade")
         until(lambda: not self.is_refused(), 30, "the policy has ended", 0.1)
         self.helm("rollback", "g", "1")
-        self.assertEqual(self.versions(), {"0.2.0"})
+        self.assertEqual(self.versions(), {"0.5.0"})

@@ -48,7 +48,7 @@ class Resource(unittest.TestCase):
 
     def test_the_objects_that_releases_stored_are_accepted(self) -> None:
         stored = sorted(ROOT.glob("tests/compat/released/*/kubernetes/*.json"))
-        self.assertGreaterEqual(len(stored), 13)
+        self.assertGreaterEqual(len(stored), 18)
         for path in stored:
             with self.subTest(path):
                 sent = json.loads(path.read_text()) | {"metadata": {"name": "stored"}}

@@ -99,7 +99,7 @@ class Tenancy(unittest.TestCase):
         def lease(deployment: Object) -> str:
             return self.flags(deployment).get("--lease-name", "guccho-operator")
 
-        self.release("teams", "one", "watchNamespaces={default}", "leaseName=guccho-operator")  # as the last release had it
+        self.release("teams", "one", "watchNamespaces={default}", "leaseName=guccho-operator")  # the default of the program
         upgraded = self.release("teams", "one", "watchNamespaces={default}")
         self.assertEqual(lease(upgraded), "guccho-operator")
         other = self.release("teams", "two", "watchNamespaces={teams}")

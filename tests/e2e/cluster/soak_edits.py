@@ -2,7 +2,7 @@
 
 No tier runs this file. After `./dev e2e up`, in the folder tests and as root:
 
-    GUCCHO_E2E=../build/e2e GUCCHO_SOAK_SECONDS=3600 /usr/bin/python3 -m unittest e2e.cluster.soak_edits
+    GUCCHO_E2E=../build/e2e GUCCHO_SOAK_SECONDS=3600 python3 -m unittest e2e.cluster.soak_edits
 """
 
 import collections

@@ -1,4 +1,4 @@
-"""The manual's page on the archive, on a real S3 server: the ways back from a FLUSHALL."""
+"""The manual's chapter on the archive, on a real S3 server: the ways back from a FLUSHALL."""
 
 import os
 import re
@@ -8,7 +8,7 @@ from unittest import mock
 
 from e2e.cluster.test_backups import BackupCase
 from e2e.lib.kubernetes import until
-from e2e.lib.manual import MANUAL, type_lines, typed_lines
+from e2e.lib.manual import chapter, type_lines, typed_lines
 from integration.lib.s3 import KEYS
 
 COUNT = 500
@@ -30,8 +30,8 @@ class Archive(BackupCase):
         until(is_stored, 60, "a later checkpoint is stored")
 
     def test_its_lines_undo_a_flushall(self) -> None:
-        setup, recovery = (MANUAL / "archive.md").read_text().split("\n## Find the moment\n")
-        recovery, rewind = recovery.split("\n## The whole cluster, in place\n")
+        setup, recovery = chapter("backups.md", "The continuous archive").split("\n### Find the moment\n")
+        recovery, rewind = recovery.split("\n### The whole cluster, in place\n")
         folder = self.enterContext(tempfile.TemporaryDirectory(prefix="guccho-key-"))
         self.enterContext(mock.patch.dict(os.environ, ENDPOINT=self.s3.endpoint, KEY_FILE=f"{folder}/key"))
         self.put_keys(**KEYS)

@@ -88,8 +88,8 @@ class Manual(BackupCase):
         self.make("demo", primaries=1, replicasPerPrimary=0)
         self.cli("demo", "eval", FILL, 0, KEY_COUNT)
         with mock.patch.dict(os.environ, KEYS | {"ENDPOINT": self.s3.endpoint, "SOURCE": f"{self.address('demo')}:6380"}):
-            self.assertRegex(follow(self, "backups.md"), rf"before-upgrade +demo +Completed +{KEY_COUNT} ")
-        follow(self, "jobs.md")
+            output = follow(self, "backups.md", without="The continuous archive")  # test_archive.py types that chapter
+        self.assertRegex(output, rf"before-upgrade +demo +Completed +{KEY_COUNT} ")
         self.assertEqual([self.cli(name, "dbsize") for name in ("restored", "standby")], [str(KEY_COUNT)] * 2)
         self.assertEqual(self.status("standby")["follow"], {"phase": "TakenOver", "complete": True})
         until(lambda: self.cli("standby", "set", "own", 1) == "OK", 10, "the standby takes writes")

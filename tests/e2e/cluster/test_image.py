@@ -7,13 +7,21 @@ from integration.lib import resp
 
 
 class Image(Case):
-    def test_a_node_serves_with_the_images_own_command(self) -> None:
+    def test_the_images_own_command_serves_others_only_with_a_password(self) -> None:
         self.apply(pod("node"))
-        address = self.wait_pod_ready("node")["status"]["podIP"]
-        with self.kubernetes.network():
-            connection = resp.Connection(6379, host=address)
-        with connection:
-            self.assertEqual(connection.call("PING"), "PONG")
+        running = self.wait_pod_ready("node")
+
+        def connect(port: int) -> resp.Connection:
+            with self.kubernetes.network():
+                return resp.Connection(port, host=running["status"]["podIP"])
+
+        for port in (6379, 6380):
+            with connect(port) as stranger:
+                self.assertRegex(str(stranger.ask("PING")), "^DENIED")
+        self.kubernetes.execute(running, "redis-cli", "CONFIG", "SET", "requirepass", "chosen")
+        with connect(6379) as connection:
+            self.assertRegex(str(connection.ask("PING")), "^NOAUTH")
+            connection.call("AUTH", "chosen")
             self.assertEqual(connection.call("CONFIG", "GET", "dir"), [b"dir", b"/data"])
 
     def test_all_programs_find_their_libraries(self) -> None:

@@ -2,7 +2,7 @@
 
 import time
 
-from e2e.lib.clusters import CHART, SYSTEM, ClusterCase, helm, install_operator
+from e2e.lib.clusters import CHART, HELM_WAIT, SYSTEM, ClusterCase, helm, install_operator
 from e2e.lib.kubernetes import until
 from integration.lib.goals import allowed, expect_in_time
 
@@ -21,8 +21,7 @@ class Installation(ClusterCase):
         self.make(primaries=2)
         self.wait_settled(4)
         before = self.runs()
-        helm("upgrade", RELEASE, CHART, "--reuse-values", "--set", "podAnnotations.upgraded=yes", "--wait",
-             "--timeout", "60s")
+        helm("upgrade", RELEASE, CHART, "--reuse-values", "--set", "podAnnotations.upgraded=yes", *HELM_WAIT)
         until(lambda: self.status()["phase"] == "Ready", 30, "the new operator looks after it")
         time.sleep(5)  # some rounds, in which it could restart nodes
         self.assertEqual(self.runs(), before)
@@ -33,7 +32,7 @@ class Installation(ClusterCase):
         elsewhere = self.cluster_elsewhere()
         before = self.runs()
         try:
-            helm("uninstall", RELEASE, "--wait", "--timeout", "60s")
+            helm("uninstall", RELEASE, *HELM_WAIT)
             with self.load() as load:
                 time.sleep(3)
             self.expect_clean(load, 2.0)
@@ -44,7 +43,7 @@ class Installation(ClusterCase):
             self.kubectl("scale", "rdc/shop", "--replicas=2", "--namespace", self.namespace)
             self.wait_settled(4, seconds=180)
             self.assertLess(self.runs(), before)
-            helm("uninstall", f"{RELEASE}-again", "--wait", "--timeout", "60s")
+            helm("uninstall", f"{RELEASE}-again", *HELM_WAIT)
             # Nobody is needed to delete a cluster, nor the namespace of another.
             begin = time.monotonic()
             self.kubectl("delete", "namespace", elsewhere, "--wait=false")

@@ -17,6 +17,7 @@ class Machines(Case):
     def test_a_stopped_process_answers_again_when_it_goes_on(self) -> None:
         self.apply(pod("node"))
         running = self.wait_pod_ready("node")
+        self.kubernetes.execute(running, "redis-cli", "CONFIG", "SET", "protected-mode", "no")
         with self.kubernetes.network():
             connection = resp.Connection(6379, host=running["status"]["podIP"])
         with connection:

@@ -13,12 +13,12 @@ class Manual(ClusterCase):
 
     def test_its_lines_do_what_it_says(self) -> None:
         self.make("demo", primaries=1)
-        self.assertEqual(self.live()["nodeTLS"], "Bus")
+        self.assertEqual([self.live()[key] for key in ("nodeTLS", "clientTLS")], ["All", "None"])
         first = self.password("demo")
         self.assertIn("allkeys-lru", follow(self, "changes.md").splitlines())
         self.assertRegex(follow(self, "users.md"), r"(?m)^OK\nNOPERM .*\s+NOPERM .*'flushall'")
         until(lambda: self.password("demo") != first and "oldPasswordEnd" in self.live(), 60, "the password is a new one")
-        self.assertIn("PONG", follow(self, "tls.md").splitlines())
+        self.assertIn("PONG", follow(self, "../security.md").splitlines())
         self.assertEqual([self.live()[key] for key in ("nodeTLS", "clientTLS")], ["All", "Required"])
         self.assertRegex(follow(self, "network.md"), r"(?m)^PONG$(.|\n)*networkpolicy.networking.k8s.io/demo")
 

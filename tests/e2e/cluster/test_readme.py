@@ -5,7 +5,7 @@ import time
 
 from e2e.lib import kstatus
 from e2e.lib.case import Case
-from e2e.lib.clusters import helm, install_operator
+from e2e.lib.clusters import HELM_WAIT, helm, install_operator
 from e2e.lib.kubectl import Object
 from e2e.lib.kubernetes import ROOT, until
 from e2e.lib.manual import MANIFEST, MANUAL, follow, type_lines, typed_lines
@@ -20,17 +20,17 @@ READY_SECONDS = 60
 class Readme(Case):
     def setUp(self) -> None:
         super().setUp()
-        helm("uninstall", "guccho", "--ignore-not-found", "--wait", "--timeout", "60s")
+        helm("uninstall", "guccho", "--ignore-not-found", *HELM_WAIT)
         self.addCleanup(install_operator)
 
     def demo(self) -> Object:
         return self.kubectl.get("rdc", "demo", "--namespace", self.namespace)
 
     def is_done_without_warnings(self) -> bool:
-        """The placement is the scheduler's, and not the sample's."""
+        """The placement is the scheduler's, and not the sample's. The status says that the sample keeps no files."""
         demo = self.demo()
         true = {each["type"] for each in demo["status"]["conditions"] if each["status"] == "True"} - {"PlacementLimited"}
-        return kstatus.verdict(demo).startswith("Current") and true == {"Ready", "ClusterFormed", "SlotsAssigned"}
+        return kstatus.verdict(demo).startswith("Current") and true == {"Ready", "ClusterFormed", "SlotsAssigned", "WritesAtRisk"}
 
     def follows_the_scale_out(self) -> bool:
         """The scale-out can end before the page's last line does."""

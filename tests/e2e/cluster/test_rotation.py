@@ -34,7 +34,8 @@ class Rotation(ClusterCase):
         subprocess.run(["openssl", *arguments], cwd=self.folder, check=True, capture_output=True)
 
     def new_authority(self, name: str) -> str:
-        self.openssl("req", "-x509", *KEY, "-subj", f"/CN={name}", "-keyout", "ca.key", "-out", "ca.crt")
+        self.openssl("req", "-x509", *KEY, "-subj", f"/CN={name}", "-keyout", "ca.key", "-out", "ca.crt",
+                     "-addext", "keyUsage=critical,keyCertSign")
         return (self.folder / "ca.crt").read_text()
 
     def issue(self) -> dict[str, str]:

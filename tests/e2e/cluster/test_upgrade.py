@@ -8,7 +8,7 @@ from pathlib import Path
 
 from compat import last_release
 from e2e.lib import dns
-from e2e.lib.clusters import CHART, ClusterCase, helm, install_operator
+from e2e.lib.clusters import CHART, HELM_WAIT, ClusterCase, helm, install_operator
 from e2e.lib.dialer import Dialer
 from e2e.lib.kubectl import Object
 from e2e.lib.kubernetes import IMAGE, until
@@ -31,7 +31,7 @@ class Upgrade(ClusterCase):
             subprocess.run([f"{ROOT}/deploy/image/build.py", "--tree", old, "--out", archive, "--name", OLD_IMAGE], check=True)
             self.kubernetes.here.load(archive, whole=True)
         self.addCleanup(install_operator)
-        helm("uninstall", "guccho", "--wait", "--timeout", "60s")
+        helm("uninstall", "guccho", *HELM_WAIT)
         time.sleep(2)  # the API server takes a second to forget the policy that refuses the earlier CRDs
         install_operator(chart=str(old / "deploy/helm/guccho-operator"), image=OLD_IMAGE)
 
@@ -95,7 +95,7 @@ class Upgrade(ClusterCase):
         self.assertEqual({image for _, _, image in before}, {OLD_IMAGE})
         with self.load() as load, self.cluster_load() as cluster_load:
             helm("upgrade", "guccho", CHART, "--reset-then-reuse-values", "--set-string", f"image.tag={IMAGE.rpartition(':')[2]}",
-                 "--wait", "--timeout", "60s")
+                 *HELM_WAIT)
             # The status of a changed spec shows that the new operator leads and has looked at the cluster.
             until(lambda: len(self.operators()) == 1, 60, "the old operator is gone")
             self.patch(version=last_release.VERSION)
@@ -111,7 +111,7 @@ class Upgrade(ClusterCase):
             self.assertEqual(self.status()["live"]["nodeTLS"], "Bus")
 
             rolled = self.runs()
-            # A cluster that began with 0.1.0 still has None, so the way up from there is tested too.
+            # A cluster may have None, so the way up from there is tested too.
             for change in ({"nodeTLS": "None"}, {"nodeTLS": "Bus"}, {"nodeTLS": None, "tls": {"plaintext": "Allow"}}):
                 self.patch("shop", **change)
                 self.wait_settled(4)

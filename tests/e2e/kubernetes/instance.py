@@ -5,7 +5,9 @@ Inside of its namespaces the folder is HOME and the programs are in PROGRAMS, wh
 
 import hashlib
 import json
+import os
 import shlex
+import sys
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -116,7 +118,7 @@ class Instance:
             KUBERNETES, "kube-scheduler", f"--kubeconfig={users}/kube-scheduler", "--leader-elect=false",
             "--profiling=false"])
         self._service(services, "storage", [
-            "/usr/bin/python3", f"{HOME}/storage.py", f"{users}/storage", f"{HOME}/nodes"])
+            os.path.realpath(sys.executable), f"{HOME}/storage.py", f"{users}/storage", f"{HOME}/nodes"])
         self._service(services, "coredns", [KUBERNETES, "coredns", "-conf", f"{HOME}/Corefile"])
         # The refusals have a block of their own: within one, `template` comes first and would answer everything.
         (self.folder / "Corefile").write_text(f"""cluster.local:53 in-addr.arpa:53 {{

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Gives claims of the storage classes `local` and `local-too` their volumes, as a cloud does. A volume is a folder of a node.
 
 It runs in the box of a cluster: storage.py KUBECONFIG NODES, where NODES has a folder for each node. A claim may grow:

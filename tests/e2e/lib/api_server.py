@@ -45,7 +45,7 @@ class ApiServer:
         """The certificate by which clients know the server."""
         return self.folder / "credentials" / "ca.crt"
 
-    def start(self) -> "ApiServer":
+    def start(self) -> ApiServer:
         self._credentials.write_tokens()
         self._run("etcd", control_plane.etcd(self._place))
         self._run("kube-apiserver", control_plane.api_server(
@@ -75,7 +75,7 @@ class ApiServer:
         self._processes.clear()
         shutil.rmtree(self.folder, ignore_errors=True)
 
-    def __enter__(self) -> "ApiServer":
+    def __enter__(self) -> ApiServer:
         try:
             return self.start()
         except BaseException:

@@ -20,7 +20,7 @@ class ClusterClient:
         self._owners: dict[int, Address] = {}
         self._connections: dict[Address, resp.Connection] = {}
 
-    def __enter__(self) -> "ClusterClient":
+    def __enter__(self) -> ClusterClient:
         return self
 
     def __exit__(self, *_: object) -> None:

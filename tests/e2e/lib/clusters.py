@@ -3,6 +3,7 @@
 import base64
 import fcntl
 import functools
+import hashlib
 import json
 import tempfile
 from pathlib import Path
@@ -23,31 +24,48 @@ CLIENT = "client"
 READY_SECONDS = 180  # several tests form their clusters at once; test_readme.py has the goal for one
 # Without a request, a node gets what the other pods leave, and the tests keep all processors busy.
 REQUESTS = {"requests": {"cpu": "100m"}}
+HELM_SECONDS = 120
+HELM_WAIT = ("--wait", "--timeout", f"{HELM_SECONDS}s")
 
 
 CHART = str(DEPLOY / "helm" / "guccho-operator")
 
 
+def installation_name(chart: str, image: str) -> str:
+    """Differs for each other image, and after each edit of the chart."""
+    files = sorted(path for path in Path(chart).rglob("*") if path.is_file())
+    return f"{image} {hashlib.sha256(b''.join(path.read_bytes() for path in files)).hexdigest()}"
+
+
 def install_operator(release: str = "guccho", chart: str = CHART, image: str = kubernetes.IMAGE) -> None:
     """By its Helm chart, with an image that was loaded into the nodes."""
     repository, _, tag = image.rpartition(":")
-    helm("upgrade", "--install", release, chart, "--create-namespace", "--wait", "--timeout", "60s",
-         "--set", f"image.repository={repository}", "--set-string", f"image.tag={tag}")
+    helm("upgrade", "--install", release, chart, "--create-namespace", *HELM_WAIT, "--description",
+         installation_name(chart, image), "--set", f"image.repository={repository}", "--set-string", f"image.tag={tag}")
+
+
+def is_installed() -> bool:
+    if "guccho" not in helm("list", "--deployed", "--short").split():
+        return False
+    newest = json.loads(helm("history", "guccho", "--max", "1", "--output", "json"))[-1]
+    return bool(newest["description"] == installation_name(CHART, kubernetes.IMAGE))
 
 
 @functools.cache
 def the_operator() -> None:
-    """Installed once for all tests. Files of tests run side by side, and helm refuses what another helm is at."""
+    """Installs the operator once for all files of tests, which run side by side. Even an upgrade that changes nothing
+    keeps a busy API server at work for many seconds, and helm refuses a release that another helm is changing."""
     with open(Path(tempfile.gettempdir()) / "guccho-e2e-operator.lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        install_operator()
+        if not is_installed():
+            install_operator()
 
 
 def helm(*arguments: str) -> str:
-    """In the operator's namespace."""
+    """In the operator's namespace. Helm must give up by itself: if it is killed, its release stays pending for good."""
     shared = kubernetes.shared()
     return shared.run(str(programs.program("helm")), "--kubeconfig", str(shared.kubectl.kubeconfig), "--namespace",
-                      SYSTEM, *arguments)
+                      SYSTEM, *arguments, seconds=3 * HELM_SECONDS)
 
 
 class ClusterCase(Case):

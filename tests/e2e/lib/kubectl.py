@@ -8,14 +8,13 @@ import time
 from collections.abc import Callable, Sequence
 from http import HTTPStatus
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from e2e.kubernetes import programs
 
 from .api_proxy import ApiProxy, path_of
 
 Object = dict[str, Any]
-Seen = TypeVar("Seen")
 COMMAND_SECONDS = 120
 POLL_SECONDS = 0.5
 
@@ -28,7 +27,7 @@ class Timeout(AssertionError):
     """A condition did not become true in time; the text says which, and what was seen last."""
 
 
-def until(condition: Callable[[], Seen], seconds: float, what: str, every: float = POLL_SECONDS) -> Seen:
+def until[Seen](condition: Callable[[], Seen], seconds: float, what: str, every: float = POLL_SECONDS) -> Seen:
     """Polls condition() until it returns something true, and returns that. An answer of kubectl that is an error counts
     as "not yet"."""
     deadline = time.monotonic() + seconds
@@ -116,6 +115,6 @@ class Kubectl:
         names = {each["metadata"]["name"] for each in self.items("crd")}
         until(lambda: names <= set(self("api-resources", "--output=name").split()), 60, "the API server knows the kinds")
 
-    def until(self, condition: Callable[[Object], Seen], seconds: float, what: str, *arguments: str) -> Seen:
+    def until[Seen](self, condition: Callable[[Object], Seen], seconds: float, what: str, *arguments: str) -> Seen:
         """Waits until the condition holds for what get(*arguments) returns."""
         return until(lambda: condition(self.get(*arguments)), seconds, what)

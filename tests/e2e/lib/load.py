@@ -61,10 +61,15 @@ class Load:
         self.writes, self.longest_gap, self.longest_wait, self.reconnects = 0, 0.0, 0.0, 0
         self.slowest = ""
 
-    def __enter__(self) -> "Load":
+    def __enter__(self) -> Load:
         for thread in self._threads:
             thread.start()
-        until(lambda: self.writes > len(self._threads) * (KEPT + KEYS), 60, "the clients are at work")
+        try:
+            until(lambda: self.writes > len(self._threads) * (KEPT + KEYS), 60, "the clients are at work")
+        except BaseException as error:
+            self.__exit__(type(error))
+            error.add_note(f"their first errors: {self.errors[:3]}")
+            raise
         self.forget_gaps()
         return self
 

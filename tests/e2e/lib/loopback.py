@@ -35,7 +35,7 @@ AUDIT_POLICY = {"apiVersion": "audit.k8s.io/v1", "kind": "Policy",
 class Loopback(contextlib.ExitStack):
     """Use it as `with Loopback() as world:`. All clusters are in the namespace `default`."""
 
-    def __enter__(self) -> "Loopback":
+    def __enter__(self) -> Loopback:
         try:
             self._start()
         except BaseException:

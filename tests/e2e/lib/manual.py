@@ -44,9 +44,16 @@ def type_lines(case: Case, lines: list[str]) -> str:
     return done.stdout
 
 
-def follow(case: Case, page: str) -> str:
-    """Its manifests are for larger machines, so the API server only judges them."""
+def chapter(page: str, heading: str) -> str:
+    """Returns the text below a heading of the second level, with its subsections."""
+    return (MANUAL / page).read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
+
+
+def follow(case: Case, page: str, without: str = "") -> str:
+    """Its manifests are for larger machines, so the API server only judges them. `without` names a chapter to skip."""
     text = (MANUAL / page).read_text()
+    if without:
+        text = text.replace(chapter(page, without), "")
     for manifest in MANIFEST.findall(text):
         case.kubectl("apply", "--dry-run=server", "--namespace", case.namespace, "-f", "-", given=manifest)
     return type_lines(case, typed_lines(text))

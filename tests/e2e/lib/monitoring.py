@@ -96,7 +96,7 @@ class Prometheus:
             "global": {"evaluation_interval": INTERVAL}, "rule_files": ["rules.json"],
             "scrape_configs": [job for monitor in monitors for job in _jobs(kubectl, monitor)]}))
 
-    def __enter__(self) -> "Prometheus":
+    def __enter__(self) -> Prometheus:
         folder = Path(self._folder.name)
         command = ["prometheus", f"--config.file={folder}/config.json", f"--storage.tsdb.path={folder}/data",
                    f"--web.listen-address={ADDRESS}", "--log.level=warn"]

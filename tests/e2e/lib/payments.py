@@ -28,7 +28,7 @@ class Payments:
         self.count = 0
         self.errors: list[str] = []
 
-    def __enter__(self) -> "Payments":
+    def __enter__(self) -> Payments:
         self._thread.start()
         return self
 

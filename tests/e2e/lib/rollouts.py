@@ -29,7 +29,7 @@ class PodRecord:
                                         "--output-watch-events", "--output=json")
         self._file = tempfile.TemporaryFile("w+")  # noqa: SIM115, it goes with this object
 
-    def __enter__(self) -> "PodRecord":
+    def __enter__(self) -> PodRecord:
         self._process = subprocess.Popen(self._command, stdin=subprocess.DEVNULL, stdout=self._file)
         return self
 

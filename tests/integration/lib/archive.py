@@ -31,7 +31,7 @@ class Archive:
         self.place, self.flags, self.environment = place, flags, environment
         self.runs: list[Program] = []
 
-    def start(self, server: Server) -> "Archive":
+    def start(self, server: Server) -> Archive:
         self.runs.append(Program("backup", "--follow", "--from", uri(server), "--to", self.place, *self.flags,
                                  **self.environment))
         return self

@@ -74,7 +74,12 @@ class Cluster:
         if server.kind is VALKEY and len(server.call("CLUSTER", "SHARDS")) != self.primaries:
             return False
         role = server.call("ROLE")
-        return role[0] == b"master" or role[3] == b"connected"
+        return role[0] == b"master" or (role[3] == b"connected" and self._may_be_elected(server))
+
+    def _may_be_elected(self, replica):
+        """Its primary lists it as in sync, if that primary keeps such a list."""
+        info = replica.info("guccho") if replica.kind.name == "guccho" else {}
+        return info.get("acknowledge_mode") != "replica" or info["acknowledge_member"] == "1"
 
     def _electorate_complete(self, server):
         """With fewer than three primaries all members of an all-Guccho cluster vote, from a list that grows by one at a

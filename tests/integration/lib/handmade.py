@@ -128,7 +128,7 @@ class Link:
         elif [word.upper() for word in arguments[:2]] == ["REPLCONF", "ACK"]:
             self.acknowledged = int(arguments[2])
             self.acknowledgements += 1
-        else:
+        elif self.asked is None:  # Nothing is answered in the stream, such as the receipts of an in-sync replica.
             self.send(b"+OK\r\n")
 
     def _cut(self):

@@ -130,7 +130,7 @@ class Ledger:
         assert not wrong, f"balances differ from the receipts by {wrong}; payments of such amounts: {suspects[-8:]}"
         return list(found.values())
 
-    def as_of(self, audits: int) -> "Ledger":
+    def as_of(self, audits: int) -> Ledger:
         """The ledger after so many audits, with all later payments open."""
         earlier = Ledger()
         for payment in (*self._open.values(), *itertools.chain(*self._audits[audits:])):

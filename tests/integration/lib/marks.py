@@ -5,7 +5,7 @@ A mark stands on a test or on its class. A test without one is "plain".
 
 import os
 
-MARKS = ("plain", "slow", "smoke", "extended", "older-release")
+MARKS = ("plain", "slow", "smoke", "extended")
 FULL_LENGTH = os.environ.get("GUCCHO_TEST_FULL") == "1"  # ./dev test all sets it
 
 
@@ -19,7 +19,6 @@ def _marker(mark):
 slow = _marker("slow")  # ./dev test leaves it to the tier "system"
 smoke = _marker("smoke")  # of tests/e2e/cluster: every CI run has it
 extended = _marker("extended")  # of tests/e2e/cluster: only the tier "extended" has it
-older_release = _marker("older-release")  # it runs programs that ./dev deps older-release builds
 
 
 def mark_of(test):

@@ -1,4 +1,4 @@
-"""Shards with `acknowledge replica`."""
+"""Shards with in-sync replicas."""
 
 from .cluster import FORM_SECONDS, Cluster
 from .server import Server

@@ -1,6 +1,8 @@
 """Clusters whose nodes have router ports, and clients of those."""
 
 import redis
+from redis.backoff import NoBackoff
+from redis.retry import Retry
 
 from . import admin, ports, resp
 from .background import Background
@@ -15,6 +17,11 @@ from .wait import until
 def key_in(low, high, prefix="key"):
     """A key whose slot lies in that range."""
     return next(key for key in (f"{prefix}:{number}" for number in range(100000)) if low <= slot_of(key) <= high)
+
+
+def plain_client(port, **options):
+    """redis-py with RESP2. It repeats no command, because a retry would hide a broken connection."""
+    return redis.Redis(port=port, protocol=2, retry=Retry(NoBackoff(), 0), **options)
 
 
 def with_router_port(server):
@@ -64,7 +71,7 @@ class RouterCase(Case):
         return connection
 
     def plain(self, server, **options):
-        client = redis.Redis(port=server.router_port, socket_timeout=20, **options)
+        client = plain_client(server.router_port, socket_timeout=20, **options)
         self.addCleanup(client.close)
         return client
 

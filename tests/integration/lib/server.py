@@ -25,6 +25,13 @@ STOP_SECONDS = 10.0
 _libc = ctypes.CDLL(None)
 
 
+def folder_for_programs(prefix):
+    """Makes and returns PREFIX/bin, from which a copy of a program finds its C++ library."""
+    os.symlink(os.path.normpath(os.path.join(GUCCHO.executable, "../../lib")), os.path.join(prefix, "lib"))
+    os.mkdir(folder := os.path.join(prefix, "bin"))
+    return folder
+
+
 def die_with_parent():
     """Run in a child before exec: the kernel kills it when the test process ends, however that ends."""
     PR_SET_PDEATHSIG = 1
@@ -63,7 +70,11 @@ class PeerKind(Kind):
         return self.executable
 
 
-GUCCHO = Kind("guccho", os.path.join(BINARIES, "guccho-node"), {})
+# A test says which files it wants, as it does for redis-server. DEFAULTS has the AOF of a node that is told nothing.
+GUCCHO = Kind("guccho", os.path.join(BINARIES, "guccho-node"), {"appendonly": "no"})
+DEFAULTS = Kind("guccho", GUCCHO.executable, {})
+# It promises what the peers of the benchmarks promise.
+CACHE = Kind("guccho", GUCCHO.executable, {"appendonly": "no", "acknowledge": "primary"})
 REDIS = PeerKind("redis", shutil.which("redis-server") or "redis-server", {"save": '""', "appendonly": "no"},
                  "7.0", "./dev test and ./dev bench fetch it, and put it first on PATH.")
 REDIS_8 = PeerKind("redis", os.path.join(ROOT, "build", "peers", "redis", "bin", "redis-server"), REDIS.directives,
@@ -93,9 +104,9 @@ def kill_at_once(servers):
 class Server:
     """A server that belongs to the test: started by it, and killed by its process id only."""
 
-    def __init__(self, kind=None, port=None, directory=None, cluster=True, tls=None, cwd=None, **directives):
+    def __init__(self, kind=None, port=None, directory=None, cluster=True, tls=None, cwd=None, password=None, **directives):
         """directives: redis.conf names with '_' for '-'. tls: Certificates; the port then speaks TLS only. cwd: where the
-        process is started, its directory unless given."""
+        process is started, its directory unless given. password: clients and replicas need it, and connect() logs in."""
         self.kind = kind or SUBJECT
         self.tls = tls
         self.port = port or ports.take()[0]
@@ -107,6 +118,9 @@ class Server:
             self.directives.update({"cluster-enabled": "yes", "cluster-node-timeout": NODE_TIMEOUT_MS})
         if tls:
             self.directives.update(tls.directives())
+        self.password = password
+        if password:
+            self.directives.update(requirepass=password, masterauth=password)
         self.directives.update({name.replace("_", "-"): value for name, value in directives.items()})
         self.environment = {}  # beside that of the test
         self.cgroup = None  # the file cgroup.procs of the control group in which it starts
@@ -197,7 +211,10 @@ class Server:
             shutil.rmtree(self.directory, ignore_errors=True)
 
     def connect(self, **options):
-        return resp.Connection(self.port, tls=self.tls and self.tls.context(), **options)
+        connection = resp.Connection(self.port, tls=self.tls and self.tls.context(), **options)
+        if self.password:
+            connection.ask("AUTH", self.password)
+        return connection
 
     def ask(self, *arguments):
         """One command on a connection of its own; an error reply is returned."""

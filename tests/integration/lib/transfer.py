@@ -4,19 +4,22 @@ import json
 import os
 import subprocess
 import threading
+import time
 from collections.abc import Iterable
 from typing import Any
 
 from integration.lib.local import GUCCHO
 from integration.lib.resp import Connection, ReplyError
 from integration.lib.server import Server, die_with_parent
-from integration.lib.wait import until
+from integration.lib.wait import POLL_SECONDS, until
 
 FAR = 4_000_000_000_000
+ROOM_SECONDS = 20  # for a full node to find room for one reply
 LIBRARY = "#!lua name=kept\nredis.register_function('kept', function() return 7 end)"
 READ: dict[str, tuple[Any, ...]] = {"string": ("GET",), "hash": ("HGETALL",), "list": ("LRANGE", 0, -1), "set": ("SMEMBERS",),
                                     "zset": ("ZRANGE", 0, -1, "WITHSCORES"), "stream": ("XRANGE", "-", "+"),
-                                    "ReJSON-RL": ("JSON.GET",)}
+                                    "ReJSON-RL": ("JSON.GET",), "MBbloom--": ("BF.SCANDUMP", 1),
+                                    "trietype0": ("FT.SUGGET", "", "MAX", 10**6, "WITHSCORES", "WITHPAYLOADS")}
 
 
 def uri(server: Server) -> str:
@@ -115,38 +118,63 @@ def fill(port: int, scale: int = 300, databases: Iterable[int] = (0, 5), timed_f
             run_all(connection, keys_of_every_kind(scale, timed_fields) if database == 0 else [("SET", "long", database)])
 
 
+def _read(connection: Connection, *command: Any) -> Any:
+    """Repeats a command whose reply a full node has no room for. Raises any other error, and that one in the end."""
+    deadline = time.monotonic() + ROOM_SECONDS
+    while isinstance(reply := connection.ask(*command), ReplyError):
+        if not str(reply).startswith("OOM") or time.monotonic() > deadline:
+            reply.add_note(f"the reply to {command!r:.200}")
+            raise reply
+        time.sleep(POLL_SECONDS)
+    return reply
+
+
+def _read_all(connection: Connection, commands: list[tuple[Any, ...]]) -> list[Any]:
+    """The replies of a pipeline may use up a full node's room, so a refused command is sent again alone."""
+    return [_read(connection, *command) if isinstance(reply, ReplyError) else reply
+            for command, reply in zip(commands, connection.pipeline(commands), strict=True)]
+
+
+def _field_expiries(connection: Connection, key: bytes, fields: list[bytes]) -> Any:
+    try:
+        return _read(connection, "HPEXPIRETIME", key, "FIELDS", len(fields), *fields) if fields else []
+    except ReplyError as error:
+        if "unknown command" not in str(error):
+            raise
+        return [-1] * len(fields)
+
+
 def _whole(connection: Connection, key: bytes, kind: str, value: Any) -> Any:
     if kind == "hash":
         fields = value[::2]
-        times = connection.ask("HPEXPIRETIME", key, "FIELDS", len(fields), *fields)
-        times = [-1] * len(fields) if isinstance(times, ReplyError) else times
+        times = _field_expiries(connection, key, fields)
         return dict(zip(fields, zip(value[1::2], times, strict=True), strict=True))
     if kind == "zset":
         return value[::2], [float(score) for score in value[1::2]]
     if kind == "stream":
         groups = [(group[1], group[7],
-                   [(entry[0], entry[1]) for entry in connection.call("XPENDING", key, group[1], "-", "+", 10**6)])
-                  for group in connection.call("XINFO", "GROUPS", key)]
-        facts = connection.call("XINFO", "STREAM", key)
+                   [(entry[0], entry[1]) for entry in _read(connection, "XPENDING", key, group[1], "-", "+", 10**6)])
+                  for group in _read(connection, "XINFO", "GROUPS", key)]
+        facts = _read(connection, "XINFO", "STREAM", key)
         return value, groups, facts[facts.index(b"last-generated-id") + 1]
     return set(value) if kind == "set" else value
 
 
 def everything(servers: Iterable[Server]) -> dict[Any, Any]:
-    """All keys with their expiries, and the libraries, by plain commands."""
+    """All keys with their expiries, and the libraries, by plain commands. An error reply is raised, and is never a value."""
     held: dict[Any, Any] = {}
     for server in servers:
         with server.connect() as connection:
             connection.ask("READONLY")
-            for library in connection.call("FUNCTION", "LIST", "WITHCODE"):
+            for library in _read(connection, "FUNCTION", "LIST", "WITHCODE"):
                 held["library", library[1]] = library[-1]
             for name in server.info("keyspace"):
                 connection.ask("SELECT", name[2:])
-                keys = connection.call("KEYS", "*")
-                kinds = connection.pipeline([("TYPE", key) for key in keys])
-                values = connection.pipeline([(READ[kind][0], key, *READ[kind][1:]) for key,
-                                              kind in zip(keys, kinds, strict=True)])
-                expiries = connection.pipeline([("PEXPIRETIME", key) for key in keys])
+                keys = _read(connection, "KEYS", "*")
+                kinds = _read_all(connection, [("TYPE", key) for key in keys])
+                values = _read_all(connection, [(READ[kind][0], key, *READ[kind][1:])
+                                                for key, kind in zip(keys, kinds, strict=True)])
+                expiries = _read_all(connection, [("PEXPIRETIME", key) for key in keys])
                 for key, kind, value, expiry in zip(keys, kinds, values, expiries, strict=True):
                     held[name, key] = kind, _whole(connection, key, kind, value), expiry
     return held

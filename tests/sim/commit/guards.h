@@ -1,4 +1,4 @@
-// Direct checks of the rules that no seed depends on: second defences, and the rules for locks of release 0.2.0.
+// Direct checks of the rules that no seed depends on, since they are second defences.
 #pragma once
 
 #include "tests/sim/commit/world.h"

@@ -72,11 +72,4 @@ bool DataCopy::can_continue(const DataCopy& replica) const {
          (own.size() > 1 && asked == own[own.size() - 2].name && replica.end() <= own.back().start);
 }
 
-void DataCopy::forget_history() {
-  const std::vector<timelines::Timeline>& own = history_.timelines;
-  // A load takes the older ID as long as nothing was written under the newer one.
-  const bool is_unused = own.size() > 1 && own.back().start == end();
-  history_ = TimelineHistory::with_unknown_root(own[own.size() - (is_unused ? 2 : 1)].name, end());
-}
-
 }  // namespace guccho::sim

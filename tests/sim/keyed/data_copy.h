@@ -50,8 +50,6 @@ class DataCopy {
 
   void branch(timelines::TimelineName name) { history_.branch(name, end()); }
   void set_history(timelines::TimelineHistory history) { history_ = std::move(history); }
-  // Release 0.3.0 stores and sends only the replication ID.
-  void forget_history();
 
  private:
   Lineage lineage_;

@@ -5,9 +5,8 @@
 
 namespace guccho::sim {
 
-void DataFiles::open(Persistence mode, bool keeps_history) {
+void DataFiles::open(Persistence mode) {
   mode_ = mode;
-  keeps_history_ = keeps_history;
   follows_ = false;
   generation_ = 0;
 }
@@ -30,12 +29,12 @@ void DataFiles::sync() {
 void DataFiles::save(bool is_last) {
   sync();
   if (mode_ == Persistence::kNone || (follows_ && !is_last)) return;
-  stored_ = marked(memory_.snapshot(), generation_, is_last);
+  stored_ = StoredData{memory_.snapshot(), generation_, is_last};
   follows_ = false;
 }
 
 std::optional<StoredData> DataFiles::written() const {
-  return follows_ ? marked(memory_.snapshot(), generation_, mode_ == Persistence::kAlways) : stored_;
+  return follows_ ? StoredData{memory_.snapshot(), generation_, mode_ == Persistence::kAlways} : stored_;
 }
 
 void DataFiles::cut_power(Rng& rng) {
@@ -43,12 +42,8 @@ void DataFiles::cut_power(Rng& rng) {
   const auto unsynced = memory_.records_after(synced_);
   const size_t kept = rng.below(unsynced.size() + 1);
   const ReplOffset end = kept == 0 ? synced_ : unsynced[kept - 1]->end;
-  stored_ = marked(memory_.ending_at(end), kept == 0 ? synced_generation_ : generation_, mode_ == Persistence::kAlways);
-}
-
-StoredData DataFiles::marked(DataCopy copy, uint64_t generation, bool is_complete) const {
-  if (!keeps_history_) copy.forget_history();
-  return {std::move(copy), generation, is_complete};
+  stored_ =
+      StoredData{memory_.ending_at(end), kept == 0 ? synced_generation_ : generation_, mode_ == Persistence::kAlways};
 }
 
 }  // namespace guccho::sim

@@ -16,7 +16,7 @@ class DataFiles {
   // `stored` is the part of the volume that this class writes.
   DataFiles(const DataCopy& memory, std::optional<StoredData>& stored) : memory_(memory), stored_(stored) {}
 
-  void open(Persistence mode, bool keeps_history);
+  void open(Persistence mode);
   Persistence mode() const { return mode_; }
   // Only appendfsync changes while the node runs.
   void set_mode(Persistence mode) { mode_ = mode; }
@@ -38,12 +38,9 @@ class DataFiles {
   void cut_power(Rng& rng);
 
  private:
-  StoredData marked(DataCopy copy, uint64_t generation, bool is_complete) const;
-
   const DataCopy& memory_;
   std::optional<StoredData>& stored_;
   Persistence mode_ = Persistence::kNone;
-  bool keeps_history_ = true;
   bool follows_ = false;
   uint64_t generation_ = 0;
   ReplOffset synced_;

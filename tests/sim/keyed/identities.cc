@@ -103,7 +103,7 @@ void move_a_volume(KeyedCluster& cluster) {
   cluster.run_for(200ms);
   original.stop(cluster.rng.below(2) == 0);
   cluster.run_for(cluster.up_to(1s));
-  const KeyedNode& moved = start_node(cluster, original.settings(), original.snapshot_of_volume());
+  KeyedNode& moved = start_node(cluster, original.settings(), original.snapshot_of_volume());
   cluster.run_for(15s);
   for (const KeyedNode* node : cluster.nodes()) {
     if (node->alive() && (node->view()->find(moved.id())->ip != moved.ip() || !node->view()->cluster_ok)) {

@@ -29,8 +29,6 @@ class KeyLedger {
   void note_left(const KeySet& keys, Lineage shard) { belonging_[shard] -= keys; }
   void note_set_aside(const KeySet& keys) { set_aside_ |= keys; }
   void note_destroyed(const KeySet& keys) { destroyed_ |= keys; }
-  // Release 0.3.0 sets nothing aside, and 0.4.0 nothing after an unknown comparison.
-  void note_dropped_by_release(const KeySet& keys) { dropped_by_release_ |= keys; }
   // A key is destroyed when a fault takes the last copy of its shard. The remains of a move are no such copy.
   void note_fault(const Holdings& before, Holdings after) {
     for (const auto& [shard, keys] : before.anywhere) destroyed_ |= (keys - after.anywhere[shard]) & belonging_[shard];
@@ -44,7 +42,6 @@ class KeyLedger {
   const KeySet& set_aside() const { return set_aside_; }
   const KeySet& destroyed() const { return destroyed_; }
   const KeySet& left_to_files() const { return left_to_files_; }
-  const KeySet& dropped_by_release() const { return dropped_by_release_; }
 
  private:
   KeySet written_;
@@ -53,7 +50,6 @@ class KeyLedger {
   KeySet set_aside_;
   KeySet destroyed_;
   KeySet left_to_files_;
-  KeySet dropped_by_release_;
   KeysByShard belonging_;
 };
 

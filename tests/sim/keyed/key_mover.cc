@@ -43,7 +43,6 @@ void KeyMover::on_open() {
                                           .target = target_id_,
                                           .slots_moved = order_.slots_total - slots().size(),
                                           .slots_total = order_.slots_total};
-  target_.volume.last_move_source = source_.id();
   std::exchange(on_answer_, nullptr)({});
   cluster_.note_step(source_, "a move begins");
 }

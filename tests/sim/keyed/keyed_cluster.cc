@@ -135,11 +135,10 @@ std::string KeyedCluster::describe() const {
     const cluster::View* view = node->view();
     if (view == nullptr) continue;
     text += fmt::format(
-        "n{} {:.8} {}: {} slots, primary {:.8}, epoch {}, down reason {}, link {}, {} keys, history {} {}\n",
-        node->index(), node->id().view(), node->keeps_histories() ? "" : "(0.3.0)", view->self().slot_count,
-        view->self().primary_id.view(), view->self().config_epoch.value, static_cast<int>(view->down_reason),
-        static_cast<int>(node->link.state()), node->data().keys().size(), timelines::print_history(node->history()),
-        view->shard_waits);
+        "n{} {:.8}: {} slots, primary {:.8}, epoch {}, down reason {}, link {}, {} keys, history {} {}\n",
+        node->index(), node->id().view(), view->self().slot_count, view->self().primary_id.view(),
+        view->self().config_epoch.value, static_cast<int>(view->down_reason), static_cast<int>(node->link.state()),
+        node->data().keys().size(), timelines::print_history(node->history()), view->shard_waits);
   }
   return text;
 }

@@ -36,7 +36,7 @@ void KeyedNode::start(const NodeSettings& settings) {
   if (disk_.nodes_conf.empty()) id_ = cluster_.rng.node_id();
   if (!start_core(settings.make_core)) return;
   if (settings.persistence == Persistence::kNone) volume.data.reset();
-  files.open(settings.persistence, keeps_histories());
+  files.open(settings.persistence);
   data_ = DataCopy::of_new_data(cluster_.new_timeline());
   link.reset(0);
   if (volume.last_move && volume.last_move->state == MoveProgress::State::kRunning) {
@@ -65,28 +65,9 @@ void KeyedNode::finish_load() {
   is_loaded_ = true;
   const cluster::DatasetLoaded loaded{outcome, data_.end(), data_.keys().slots(), !is_current, history()};
   report();
-  if (is_released()) settle_foreign_keys_as_released();
   post(loaded);
   later(cluster_.up_to(kUpkeepPeriod), [this] { tick(); });
   cluster_.note_step(*this, "a load ends");
-}
-
-// The runtime of a release decides this without its core.
-void KeyedNode::settle_foreign_keys_as_released() {
-  const SlotSet lost = std::exchange(lost_while_loading_, {});
-  if (!view()->self().is_primary()) return;
-  const KeySet foreign = data_.keys().where([this](const Key& key) {
-    return view()->owner_of(key.slot) != nullptr && !view()->owns(key.slot) &&
-           view()->slots->import_of(key.slot) == nullptr;
-  });
-  const KeySet moved = foreign.where([this](const Key& key) {
-    const NodeId& owner = view()->owner_of(key.slot)->id;
-    const bool was_partner =
-        owner == volume.last_move_source || (volume.last_move && owner == volume.last_move->target);
-    return was_partner && !taken_without_move_.contains(key.slot) && files.mode() >= Persistence::kEverySecond;
-  });
-  drop_keys({moved.slots(), discard::Proof::kEndedMove});
-  if (keeps_histories()) drop_keys({foreign.in(lost).slots()});
 }
 
 void KeyedNode::cut_power() {
@@ -100,8 +81,6 @@ void KeyedNode::on_stop() {
   link.reset(0);
   gate.reset();
   is_loaded_ = is_stopping_ = is_stalled_ = refuses_writes_ = is_sync_due_ = false;
-  lost_while_loading_.clear();
-  taken_without_move_.clear();
   reported_end_.reset();
   history_of_files_.reset();
   paused_until_.reset();
@@ -183,19 +162,16 @@ void KeyedNode::promote() {
 }
 
 void KeyedNode::drop_keys(const cluster::DropKeysInSlots& order) {
-  if (!is_loaded_) lost_while_loading_ |= order.slots;
-  if (!is_loaded_ && order.proof == discard::Proof::kNone) taken_without_move_ |= order.slots;
   const KeySet keys = data_.keys().in(order.slots);
   if (keys.empty()) return;
   if (!discard::pass({.proof = order.proof}, [&] { return set_aside(keys, false); })) return;
-  if (!keeps_histories()) cluster_.ledger.note_dropped_by_release(keys);
   append({.removed = keys});
 }
 
 // --- data ---
 
 cluster::TimelineHistory KeyedNode::history() const {
-  const bool is_known = keeps_histories() && link.state() != ReplicaLink::State::kLoading;
+  const bool is_known = link.state() != ReplicaLink::State::kLoading;
   return is_known ? data_.history().ending_at(data_.end()) : cluster::TimelineHistory();
 }
 
@@ -251,7 +227,7 @@ void KeyedNode::log_grew() {
 }
 
 void KeyedNode::log_epoch() {
-  if (!keeps_histories() || !is_loaded_ || view()->self().slot_count == 0 || !view()->cluster_ok || is_paused()) return;
+  if (!is_loaded_ || view()->self().slot_count == 0 || !view()->cluster_ok || is_paused()) return;
   const timelines::EpochRecord record{view()->self().config_epoch, view()->root};
   if (record.is_news_to(data_.history())) append({.epoch = record});
 }
@@ -274,10 +250,6 @@ std::vector<KeyedNode*> KeyedNode::synced_replicas() const {
 
 std::optional<discard::Permit> KeyedNode::prepare_full_sync(const timelines::Remainder& remainder) {
   using Kind = timelines::Remainder::Kind;
-  if (is_released() && remainder.kind == Kind::kPossibleTail) {
-    cluster_.ledger.note_dropped_by_release(data_.keys());
-    return discard::pass_by_order();
-  }
   const bool has_tail = remainder.kind == Kind::kTail && data_.has_log_from(remainder.fork);
   const KeySet keys = has_tail ? data_.keys() - data_.ending_at(remainder.fork).keys() : data_.keys();
   discard::Request request = discard::Request::of_full_sync(remainder);

@@ -22,7 +22,6 @@ struct NodeSettings {
   Persistence persistence = Persistence::kNone;
   uint64_t memory_limit = 0;  // in bytes; 0: none
   CoreFactory make_core = make_current_core;
-  bool keeps_histories = true;  // release 0.3.0 does not
 };
 
 class KeyedNode final : public CoreProcess {
@@ -36,7 +35,6 @@ class KeyedNode final : public CoreProcess {
   void cut_power();
   void reconfigure(const NodeSettings& settings);
   const NodeSettings& settings() const { return settings_; }
-  bool keeps_histories() const { return settings_.keeps_histories; }
   bool is_loaded() const { return is_loaded_; }
   // A stopping node tells its core so, and refuses to take a role.
   void set_stopping();
@@ -90,8 +88,6 @@ class KeyedNode final : public CoreProcess {
   cluster::DatasetStatus dataset_status() const override { return {data_.keys().slots()}; }
 
   void finish_load();
-  bool is_released() const { return settings_.make_core != make_current_core; }
-  void settle_foreign_keys_as_released();
   Result<bool> set_aside(const KeySet& keys, bool is_tail);
   void follow(const NodeId& primary);
   void promote();
@@ -113,8 +109,6 @@ class KeyedNode final : public CoreProcess {
   std::optional<ReplOffset> reported_end_;
   std::optional<cluster::TimelineHistory> history_of_files_;  // until the node follows or is promoted
   std::optional<Instant> paused_until_;                       // on its own clock
-  SlotSet lost_while_loading_;
-  SlotSet taken_without_move_;  // some of those
   SlotSet held_slots_;
   cluster::MoveStep::Hold hold_ = cluster::MoveStep::Hold::kNone;
 };

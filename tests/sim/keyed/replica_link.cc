@@ -62,9 +62,8 @@ bool ReplicaLink::is_fed_by(const KeyedNode& primary) const {
   return state_ == State::kOnline && peer_ == &primary && peer_run_ == primary.incarnation();
 }
 
-// Release 0.3.0 does not notice a stall.
 bool ReplicaLink::is_stalled() const {
-  return self_.keeps_histories() && without_room_since_ && cluster_.now() - *without_room_since_ > self_.node_timeout();
+  return without_room_since_ && cluster_.now() - *without_room_since_ > self_.node_timeout();
 }
 
 // A primary closes its links when it gets another replication ID, or becomes a replica.
@@ -98,13 +97,9 @@ void ReplicaLink::connect() {
 void ReplicaLink::continue_stream(KeyedNode& primary) {
   timelines::TimelineHistory history = self_.data().history();
   const timelines::TimelineHistory& told = primary.data().history();
-  if (primary.keeps_histories() && self_.keeps_histories()) {
-    if (history.root == timelines::TimelineName()) history.epoch = told.epoch;
-    if (told.root != timelines::TimelineName()) history.root = told.root;
-    history.timelines = told.timelines;
-  } else if (history.timelines.back().name != peer_timeline_) {
-    history.branch(peer_timeline_, history.end);
-  }
+  if (history.root == timelines::TimelineName()) history.epoch = told.epoch;
+  if (told.root != timelines::TimelineName()) history.root = told.root;
+  history.timelines = told.timelines;
   self_.continue_as(std::move(history));
   go_online();
 }
@@ -121,9 +116,6 @@ void ReplicaLink::begin_transfer(KeyedNode& primary) {
     return;
   }
   DataCopy payload = primary.data().snapshot();
-  if (!primary.keeps_histories() || !self_.keeps_histories()) {
-    payload.set_history(timelines::TimelineHistory::with_unknown_root(peer_timeline_, payload.end()));
-  }
   const std::optional<discard::Permit> permit =
       self_.prepare_full_sync(timelines::remainder_of(self_.history(), payload.history(), view.released_root));
   if (!permit) {

@@ -21,15 +21,13 @@ void ReplyGate::release() {
   while (!replies_.empty() && !self_.fenced()) {
     const Reply& reply = replies_.front();
     if (reply.end.value > wait_.released() || (waits_for_disk && reply.end > self_.files.synced())) return;
-    // The promise of `acknowledge replica` needs three nodes.
-    cluster_.ledger.note_acknowledged(reply.keys, wait_.rule().active && self_.view()->nodes.size() >= 3);
+    cluster_.ledger.note_acknowledged(reply.keys, wait_.rule().active);
     replies_.pop_front();
   }
 }
 
-// The rule of release 0.3.0 has no boot IDs.
 void ReplyGate::count(const cluster::ReplicaProgress& receipt) {
-  wait_.note_received({receipt.node, self_.keeps_histories() ? receipt.boot : 0}, receipt.received.value);
+  wait_.note_received({receipt.node, receipt.boot}, receipt.received.value);
 }
 
 void ReplyGate::take_view(const cluster::View& view) {

@@ -42,7 +42,6 @@ struct Volume {
   uint64_t kept_boot = 0;  // the in-sync file of a replica; 0: it is absent
   uint64_t fencing_term = 0;
   std::optional<MoveProgress> last_move;
-  NodeId last_move_source;
   std::vector<SetAsideData> set_aside;
 };
 

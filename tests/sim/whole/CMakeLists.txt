@@ -8,33 +8,27 @@ if(GUCCHO_SANITIZE)
   return()
 endif()
 
-# Only the tier whole-sim builds the targets below, since they take the cores of releases from git.
+# Only the tier whole-sim builds the targets below, since they take the core of the last release from git.
 set(released ${CMAKE_CURRENT_BINARY_DIR}/released)
-set(last_units)
-set(older_units)
+set(units)
 foreach(number RANGE 7)
-  list(APPEND last_units ${released}/last/unit_${number}.cc)
-  list(APPEND older_units ${released}/older/unit_${number}.cc)
+  list(APPEND units ${released}/unit_${number}.cc)
 endforeach()
-add_custom_command(OUTPUT ${released}/extracted BYPRODUCTS ${last_units} ${older_units}
+add_custom_command(OUTPUT ${released}/extracted BYPRODUCTS ${units}
   COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/released/extract.py ${released}
   COMMAND ${CMAKE_COMMAND} -E touch ${released}/extracted
   DEPENDS released/extract.py ${CMAKE_SOURCE_DIR}/tests/compat/last_release.py)
 add_custom_target(released_sources DEPENDS ${released}/extracted)
 
-foreach(release last older)
-  set(core guccho_${release}_core)
-  guccho_library(${core} SOURCES released/released_core.cc ${${release}_units} DEPS guccho_sim)
-  add_dependencies(${core} released_sources)
-  target_include_directories(${core} SYSTEM PRIVATE ${released}/${release})
-  set_source_files_properties(${${release}_units} PROPERTIES COMPILE_OPTIONS -w)
-  set_target_properties(${core} PROPERTIES UNITY_BUILD OFF EXCLUDE_FROM_ALL ON)
-endforeach()
-target_compile_definitions(guccho_older_core PRIVATE GUCCHO_OLDER_RELEASE)
+guccho_library(guccho_last_core SOURCES released/released_core.cc ${units} DEPS guccho_sim)
+add_dependencies(guccho_last_core released_sources)
+target_include_directories(guccho_last_core SYSTEM PRIVATE ${released})
+set_source_files_properties(${units} PROPERTIES COMPILE_OPTIONS -w)
+set_target_properties(guccho_last_core PROPERTIES UNITY_BUILD OFF EXCLUDE_FROM_ALL ON)
 
 guccho_executable(whole_sim COLD
   SOURCES changes.cc key_checker.cc main.cc mishaps.cc mistakes.cc operated_cluster.cc run.cc
-  DEPS guccho_fake_world guccho_operator_engine guccho_last_core guccho_older_core Threads::Threads)
+  DEPS guccho_fake_world guccho_operator_engine guccho_last_core Threads::Threads)
 set_target_properties(whole_sim PROPERTIES EXCLUDE_FROM_ALL ON)
 
 guccho_seeds(whole_seeds whole-sim 1 1000 REACH role-resumed,abandoned-list COMMAND whole_sim)
@@ -46,18 +40,3 @@ guccho_run(whole_quota whole-sim COMMAND whole_sim --change resize --fault quota
 guccho_run(whole_quota_each_change whole-sim COMMAND whole_sim --fault quota --seed 1 --share 4 --jobs 2)
 guccho_run(whole_never_starts whole-sim COMMAND whole_sim --fault never-starts --seed 1 --share 4 --jobs 2)
 guccho_run(whole_missing_class whole-sim COMMAND whole_sim --change class --fault missing-class --seeds 1..2 --share 4 --jobs 2)
-# Nodes of 0.3.0 take other paths through the present code, since they have no timeline histories.
-guccho_seeds(whole_older_seeds whole-sim 1 200 COMMAND whole_sim --older-release)
-foreach(change upgrade way-back)
-  guccho_run(whole_older_${change} whole-sim COMMAND whole_sim --older-release --change ${change} --seeds 1..4 --share 8 --jobs 2)
-endforeach()
-
-# whole_loss(NAME INVARIANT OPTIONS...): the simulator must find a known loss.
-function(whole_loss name invariant)
-  guccho_run(whole_finds_${name} whole-sim COMMAND whole_sim ${ARGN} --expect ${invariant})
-endfunction()
-# These are losses of release 0.3.0.
-set(older --released --older-release)
-whole_loss(released_scale_in acknowledged_write_served ${older} --change scale-in --fault power-cut --seed 2)
-whole_loss(released_old_volume acknowledged_write_served ${older} --change resize --fault old-volume --seed 1)
-whole_loss(released_copied_volume acknowledged_write_served ${older} --change resize --fault copied-volume --seeds 1..8)

@@ -98,11 +98,8 @@ constexpr Change kChanges[] = {
            if (setup.persistence == sim::Persistence::kNone) setup.persistence = sim::Persistence::kSnapshot;
          }},
     {.name = "lost-node", .apply = lose_primary},
-    {.name = "upgrade",
-     .apply = switch_release,
-     .prepare = [](Setup& setup) { setup.is_released = true; },
-     .mixes_releases = true},
-    {.name = "way-back", .apply = switch_release, .mixes_releases = true},
+    {.name = "upgrade", .apply = switch_release, .prepare = [](Setup& setup) { setup.is_released = true; }},
+    {.name = "way-back", .apply = switch_release},
 };
 
 }  // namespace
@@ -115,9 +112,7 @@ std::string Setup::str() const {
   constexpr const char* kModes[] = {"no files", "snapshots", "everysec", "always"};
   return fmt::format("{}x{} {}, {}, acknowledge {}{}", primaries, 1 + replicas, has_pods ? "pods" : "processes",
                      kModes[static_cast<size_t>(persistence)], acknowledges_replica ? "replica" : "primary",
-                     !is_released         ? ""
-                     : uses_older_release ? ", older release"
-                                          : ", last release");
+                     is_released ? ", last release" : "");
 }
 
 void create_cluster(OperatedCluster& cluster, const Setup& setup) {
@@ -127,7 +122,7 @@ void create_cluster(OperatedCluster& cluster, const Setup& setup) {
   spec.primaries = setup.primaries;
   spec.replicas_per_primary = setup.replicas;
   spec.version = setup.is_released ? released_version(cluster) : release_version();
-  spec.acknowledge_replica = setup.acknowledges_replica;
+  spec.acknowledge = setup.acknowledges_replica ? Acknowledge::kAuto : Acknowledge::kPrimary;
   spec.persistence.mode = setup.persistence == Persistence::kNone       ? PersistenceMode::kNone
                           : setup.persistence == Persistence::kSnapshot ? PersistenceMode::kSnapshot
                                                                         : PersistenceMode::kLog;

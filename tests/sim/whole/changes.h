@@ -16,8 +16,6 @@ struct Setup {
   bool acknowledges_replica = false;
   bool has_pods = true;      // otherwise the nodes are local processes
   bool is_released = false;  // the nodes are of the last release
-  // Release 0.3.0 takes the place of the last release.
-  bool uses_older_release = false;
 
   std::string str() const;
 };
@@ -29,7 +27,6 @@ struct Change {
   void (*apply)(OperatedCluster&);
   // Adapts the setup of a sweep.
   void (*prepare)(Setup&) = nullptr;
-  bool mixes_releases = false;
   // No peer is left to notice an old or a copied volume. Only sweeps play such a change.
   bool leaves_one_node = false;
 };

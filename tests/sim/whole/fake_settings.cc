@@ -70,8 +70,8 @@ Answer FakeWorld::set_live_settings(const NodeRef& ref, const std::string& text,
 
 Result<std::string> FakeWorld::live_settings(const NodeRef& ref, const CallContext&) {
   const SimNode* node = nodes_.find(place_of(ref.admin));
-  if (dead() || node == nullptr || !node->answers() || !node->live) return fail("no answer in time");
-  return config::print_live_settings(*node->live);
+  if (dead() || node == nullptr || !node->answers()) return fail("no answer in time");
+  return config::print_live_settings(node->live);
 }
 
 }  // namespace guccho::ops

@@ -7,8 +7,6 @@
 #include <stdexcept>
 #include <utility>
 
-#include "operator/model/releases.h"
-
 namespace guccho::ops {
 namespace {
 
@@ -48,10 +46,9 @@ void FakeWorld::begin(Place& place) {
   instance.storage.state = StorageState::kPresent;
   place.age = 0;
   if (bad_revisions.contains(place.made_as)) return end(place, "exited with 1");
-  const bool is_live = stored && live_revisions_.contains(place.made_as);
   nodes_.start({.instance = instance,
                 .cluster = templates_.at(place.made_as),
-                .live = is_live ? std::optional(stored->live) : std::nullopt,
+                .live = stored ? std::optional(stored->live) : std::nullopt,
                 .memory_limit = place.memory_limit,
                 .is_pod = pods.has_value()});
 }
@@ -180,6 +177,10 @@ World FakeWorld::look() const {
     world.hibernated_shards.insert(shard);
     world.revisions[shard] = former.second;
   }
+  for (const auto& [id, place] : places_) {
+    if (!place.instance.absent && old_revisions.contains(place.made_as)) world.old_pods.insert(id);
+  }
+  for (const auto& [shard, revision] : world.revisions) world.has_old_template |= old_revisions.contains(revision);
   for (const StorageInfo& left : left_) world.unused_claims.push_back(left.place);
   return world;
 }
@@ -258,10 +259,7 @@ void FakeWorld::add_places(const ObjectKey& cluster, int shard, int size, const 
 
 Answer FakeWorld::ensure_shard(const RedisCluster& cluster, int shard, int size, const std::string& revision,
                                const CallContext&) {
-  if (has_live_settings(cluster) && revision == revision_of(cluster)) {
-    if (!stored) return Answer::conflict("the first live settings are not stored yet");
-    live_revisions_.insert(revision);
-  }
+  if (!stored && revision == revision_of(cluster)) return Answer::conflict("the first live settings are not stored yet");
   return perform(fmt::format("ensure_shard {} {}", shard, size), [&] {
     if (size < size_of(shard)) return Answer::refused(fmt::format("shard {} has {} places", shard, size_of(shard)));
     templates_.try_emplace(revision, cluster);
@@ -411,10 +409,6 @@ Answer FakeWorld::failover(const NodeRef& node, FailoverMode mode, const ProofOf
 
 Answer FakeWorld::forget(const NodeRef& node, const NodeId& forgotten, const ProofOfDeath* proof, const CallContext&) {
   return on_node(node, "forget", [&](SimNode& n) { return n.forget(forgotten, proof); });
-}
-
-Result<std::vector<std::string>> FakeWorld::capabilities(const NodeRef&, const CallContext&) {
-  return std::vector<std::string>{"takeover"};
 }
 
 Answer FakeWorld::set_config(const NodeRef& node, const std::map<std::string, std::string>& values, const CallContext&) {

@@ -80,6 +80,7 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   };
   std::optional<Pods> pods;
   void delete_pod(InstanceId place);
+  std::set<std::string> old_revisions;  // their pods were rendered for a release before kOldestRelease
   // A person scales a StatefulSet; 0 deletes it. Claims stay.
   void scale_by_hand(int shard, int size);
   void restart_by_hand(int shard);
@@ -104,7 +105,7 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   SettingsSources sources{.password = {.kind = PasswordSource::Kind::kGenerated},
                           .first_password = "first",
                           .names = {"c.default.svc"},
-                          .closes_bus = true};
+                          .node_tls = NodeTls::kAll};
   std::optional<SettingsRecord> stored;
   std::optional<SettingsRecord> shown;  // the record whose published parts applications see
   UserVerdicts verdicts;
@@ -126,10 +127,15 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   const std::vector<Event>& events() const { return events_; }
   const std::map<InstanceId, Role>& published_roles() const { return roles_; }
   int status_writes() const { return status_writes_; }
+  int charges() const { return charges_; }
   int role_writes() const { return role_writes_; }
 
   // Backend
   Result<World> observe(const RedisCluster& cluster, const CallContext& call) override;
+  void take_charge(const RedisCluster&, const CallContext&) override { ++charges_; }
+  Answer restore_owners(const RedisCluster&, const CallContext&) override {
+    return perform("restore_owners", Answer::accepted);
+  }
   Answer accept_term(const RedisCluster& cluster, FencingTerm term, const CallContext& call) override;
   Answer maintain(const RedisCluster& cluster, const CallContext& call) override;
   Answer ensure_shard(const RedisCluster& cluster, int shard, int size, const std::string& revision,
@@ -148,7 +154,6 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   // NodeAdmin
   void set_term(FencingTerm term) override { seat().sent = term; }
   std::vector<Result<NodeStatus>> status(std::span<const NodeRef> nodes, const CallContext& call) override;
-  Result<std::vector<std::string>> capabilities(const NodeRef& node, const CallContext& call) override;
   Answer accept_term(const NodeRef& node, const CallContext& call) override;
   Answer meet(const NodeRef& node, const Endpoints& peer, const NodeId& expected, const CallContext& call) override;
   Answer assign_slots(const NodeRef& node, std::span<const SlotRange> slots, ConfigEpoch epoch,
@@ -251,7 +256,6 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   std::map<InstanceId, StorageSpec> claims_;
   std::map<int, StorageSpec> claim_templates_;
   std::map<int, std::pair<int, std::string>> hibernated_;  // each shard's size and revision
-  std::set<std::string> live_revisions_;  // their nodes read the stored settings at their start
   std::map<std::string, RedisCluster> templates_;  // by revision
   std::optional<World> before_;  // what a stale observation shows
   RedisCluster resource_;
@@ -272,6 +276,7 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   std::map<InstanceId, Role> roles_;
   int status_writes_ = 0;
   int role_writes_ = 0;
+  int charges_ = 0;
 };
 
 }  // namespace guccho::ops

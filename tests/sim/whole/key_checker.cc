@@ -32,7 +32,7 @@ void KeyChecker::expect_none(const char* invariant, const sim::KeySet& keys, con
 
 void KeyChecker::check_waiting() {
   const sim::KeyLedger& ledger = nodes_.ledger;
-  sim::KeySet lost = ledger.written() - ledger.destroyed() - ledger.set_aside() - ledger.dropped_by_release();
+  sim::KeySet lost = ledger.written() - ledger.destroyed() - ledger.set_aside();
   const sim::KeyLedger::Holdings held = nodes_.holdings();
   for (const auto& [shard, keys] : held.anywhere) lost -= keys;
   expect_none("key_kept", lost, "are in no copy");
@@ -62,7 +62,7 @@ void KeyChecker::check_copies() {
   }
 }
 
-void KeyChecker::check_settled(bool had_released_nodes) {
+void KeyChecker::check_settled() {
   const std::string& wanted_class = cluster_.spec().persistence.storage.storage_class;
   for (const auto& [place, claim] : cluster_.world.claims()) {
     if (!wanted_class.empty() && cluster_.world.has_place(place) && claim.storage_class != wanted_class)
@@ -87,15 +87,13 @@ void KeyChecker::check_settled(bool had_released_nodes) {
                 "are lost in spite of a copy");
   }
   // A node that could not set the keys of lost slots aside still holds them, and the operator says so.
-  sim::KeySet unkept = lost - ledger.destroyed() - ledger.set_aside() - ledger.dropped_by_release();
+  sim::KeySet unkept = lost - ledger.destroyed() - ledger.set_aside();
   if (!unkept.empty() && cluster_.has_shown("ForeignKeys")) {
     const sim::KeyLedger::Holdings held = nodes_.holdings();
     for (const auto& [shard, keys] : held.anywhere) unkept -= keys.in(taken_);
   }
   expect_none("key_kept", unkept, "are in no copy");
   if (cluster_.has_shown("DataLost") || nodes_.has_hit_report()) return;
-  // A replica of 0.4.0 that follows the original does not report the writes of its twin.
-  if (has_twin_ && had_released_nodes) return;
   const sim::KeySet near_fault = acknowledged.where([this](const sim::Key& key) {
     return std::ranges::any_of(
         near_faults_, [&](const auto& range) { return range.first <= key.number && key.number <= range.second; });

@@ -26,7 +26,7 @@ class KeyChecker {
   // A second process runs from a copy of a volume.
   void note_twin() { has_twin_ = true; }
   int faults() const { return faults_; }
-  void check_settled(bool had_released_nodes);
+  void check_settled();
   void check_one_canary(const std::string& bad_revision);
   // In a cluster that waits for a person, a key may lie in a copy that nobody serves.
   void check_waiting();

@@ -26,7 +26,6 @@ constexpr const char* kUsage =
   --step N            sweeps only this step
   --share N           sweeps every Nth run
   --released          all nodes run the core of the last release
-  --older-release     0.3.0, which has no timeline histories, takes the place of the last release
   --jobs J            threads (default 1)
   --trace             prints every event
   --reach A,B         succeeds only if the runs reach these rare branches (node/cluster/marks.h)
@@ -89,10 +88,8 @@ Status set_value(Command& command, std::string_view name, std::string_view value
 
 Result<Command> parse_command(std::span<const std::string_view> args) {
   Command command;
-  const std::map<std::string_view, bool*> flags = {{"--sweep", &command.sweeps},
-                                                   {"--released", &command.base.is_released},
-                                                   {"--older-release", &command.base.uses_older_release},
-                                                   {"--trace", &command.base.prints_trace}};
+  const std::map<std::string_view, bool*> flags = {
+      {"--sweep", &command.sweeps}, {"--released", &command.base.is_released}, {"--trace", &command.base.prints_trace}};
   for (size_t i = 0; i < args.size(); ++i) {
     const std::string_view name = args[i];
     if (flags.contains(name)) {

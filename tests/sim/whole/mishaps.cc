@@ -28,8 +28,8 @@ std::span<const Mishaps::Kind> Mishaps::all_kinds() {
       {.name = "freeze", .strike = &Mishaps::freeze},
       {.name = "partition", .strike = &Mishaps::isolate},
       {.name = "lost-volume", .strike = &Mishaps::lose_volume},
-      {.name = "old-volume", .strike = &Mishaps::return_old_volume, .needs_files = true, .needs_histories = true},
-      {.name = "copied-volume", .strike = &Mishaps::start_copied_volume, .is_harmless = true, .needs_histories = true},
+      {.name = "old-volume", .strike = &Mishaps::return_old_volume, .needs_files = true, .needs_peers = true},
+      {.name = "copied-volume", .strike = &Mishaps::start_copied_volume, .is_harmless = true, .needs_peers = true},
       {.name = "deleted-pod", .strike = &Mishaps::delete_pod},
       {.name = "operator", .strike = &Mishaps::kill_operator, .is_harmless = true},
       {.name = "taken-back", .strike = &Mishaps::take_change_back, .is_harmless = true},
@@ -144,19 +144,22 @@ void Mishaps::start_copied_volume(InstanceId victim) {
   const SimNode* node = cluster_.world.nodes().find(victim);
   if (node == nullptr) return;
   checker_.note_twin();
+  // The peers cannot tell which of two starting processes is the original, so each may serve for a moment.
+  const bool both_start = !node->process.is_loaded();
+  if (both_start) checker_.note_fault();
   sim::KeyedNode& copy = nodes_.add_node();
   copy.change_address(nodes_.new_address());
   copy.mount(node->process.snapshot_of_volume());
   sim::NodeSettings settings = node->process.settings();
   settings.cluster.announce.ip = copy.ip();
   copy.start(settings);
-  end_after(nodes_.up_to(kLongestFault), [this, &copy, began = nodes_.now()] {
+  end_after(nodes_.up_to(kLongestFault), [this, &copy, both_start, began = nodes_.now()] {
     const auto remove = [&copy] {
       copy.stop(false);
       copy.mount({});
     };
     // A copy that has reached no peer cannot know of the original, so its removal deletes the writes that it took.
-    if (has_lost_all_peers(copy)) {
+    if (both_start || has_lost_all_peers(copy)) {
       const sim::KeySet keys = copy.data().keys();
       nodes_.as_fault(remove);
       return checker_.note_rollback(keys & nodes_.ledger.destroyed());

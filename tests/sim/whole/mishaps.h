@@ -18,9 +18,9 @@ class Mishaps {
     void (Mishaps::*strike)(InstanceId);
     bool is_harmless = false;      // it may cost no acknowledged write, and raise no alarm
     bool needs_files = false;      // it is about volumes with data
-    bool needs_histories = false;  // release 0.3.0 loses keys by it
+    bool needs_peers = false;      // only the histories of other nodes reveal it
     bool is_only_by_name = false;  // it takes long, so no run chooses it by itself
-    bool is_mistake = false;       // of a person (mistakes.cc). Releases lose keys by it, and sweeps leave it out
+    bool is_mistake = false;       // of a person (mistakes.cc). Sweeps leave it out
   };
   static std::span<const Kind> all_kinds();
   // Random runs draw from these, so that a new kind does not change what a seed plays.

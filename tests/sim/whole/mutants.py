@@ -20,7 +20,7 @@ def prepare(tree: pathlib.Path, jobs: int) -> None:
     planted.copy(tree, ["cmake", "deploy", "node", "operator", "proto", "tests"])
     for name in ("CMakeLists.txt", "CMakePresets.json", "version.txt"):
         (tree / name).write_bytes((planted.ROOT / name).read_bytes())
-    (tree / ".git").symlink_to(planted.ROOT / ".git")  # the cores of releases come from there
+    (tree / ".git").symlink_to(planted.ROOT / ".git")  # the core of the last release comes from there
     planted.configure(tree, "--preset", "release")
     planted.build(tree, "build/release", "whole_sim", jobs)
 

@@ -35,7 +35,6 @@ Setup random_setup(const RunOrder& order) {
   setup.acknowledges_replica = rng.below(2) == 0;
   setup.has_pods = rng.below(4) != 0;
   setup.is_released = rng.below(8) == 0 || order.is_released;
-  setup.uses_older_release = order.uses_older_release;
   return setup;
 }
 
@@ -52,7 +51,7 @@ class Run {
  public:
   explicit Run(const RunOrder& order)
       : order_(order), setup_(order.change != nullptr ? setup_of_sweep(order) : random_setup(order)) {
-    cluster_.world.nodes().released = order.uses_older_release ? sim::older_release() : sim::last_release();
+    cluster_.world.nodes().released = sim::last_release();
   }
 
   RunResult play() {
@@ -74,21 +73,11 @@ class Run {
   }
 
  private:
-  // The files of a release may lag behind the deletion of moved keys. Their shard then stays.
-  bool keeps_moved_keys() const {
-    const bool may_lag =
-        setup_.persistence == Persistence::kEverySecond || setup_.persistence == Persistence::kSnapshot;
-    const std::optional<Plan>& plan = cluster_.last_plan();
-    return setup_.is_released && may_lag && plan && cluster_.has_shown("DataLost") &&
-           std::ranges::count(plan->holds, "HoldsKeys", &Hold::name) != 0;
-  }
-
   bool demand_settled(const char* invariant) {
     if (!is_waiting_ && cluster_.settle(kTimeToSettle)) return true;
-    // Release 0.3.0 has waits after a single fault too.
-    const bool has_older_nodes = setup_.uses_older_release && setup_.is_released;
-    is_waiting_ = checker_.faults() > (mishaps_.harmless_strikes() > 0 || has_older_nodes ? 0 : 1);
-    is_waiting_ |= checker_.faults() > 0 && keeps_moved_keys();
+    // A node may have had no room to set the keys of such slots aside. A scale-in must then keep that node.
+    const bool keeps_taken_keys = checker_.has_taken_slots() && cluster_.has_shown("ForeignKeys");
+    is_waiting_ = keeps_taken_keys || checker_.faults() > (mishaps_.harmless_strikes() > 0 ? 0 : 1);
     if (!is_waiting_) nodes_.broken(invariant, "the cluster is not as its spec says");
     return false;
   }
@@ -143,9 +132,7 @@ class Run {
 
   void play_at_random() {
     const Change* change = nullptr;
-    bool needs_histories = false;  // an earlier fault does
-    const bool has_mistakes =
-        order_.seed % kSeedsPerRunWithMistakes == 0 && !setup_.is_released && !setup_.uses_older_release;
+    const bool has_mistakes = order_.seed % kSeedsPerRunWithMistakes == 0;
     const auto draw_fault = [&]() -> const Mishaps::Kind& {
       return any_of(has_mistakes && nodes_.rng.below(3) != 0 ? Mishaps::mistakes() : Mishaps::drawn_kinds(),
                     nodes_.rng);
@@ -154,13 +141,10 @@ class Run {
       if (change == nullptr || nodes_.rng.below(4) == 0) {
         do {
           change = &any_of(all_changes(), nodes_.rng);
-        } while (change->leaves_one_node ||
-                 (change->mixes_releases && (has_mistakes || (setup_.uses_older_release && needs_histories))));
+        } while (change->leaves_one_node);
         if (nodes_.rng.below(2) == 0) mishaps_.take_snapshots();
         apply(*change);
-        setup_.is_released |= change->mixes_releases;
       } else if (const Mishaps::Kind& fault = draw_fault(); is_promised(setup_, *change, fault)) {
-        needs_histories |= fault.needs_histories;
         nodes_.after(nodes_.up_to(100ms), [this, &fault] { mishaps_.strike(fault, any_place()); });
       }
       cluster_.run_for(100ms + std::chrono::ceil<Millis>(nodes_.up_to(nodes_.rng.below(2) == 0 ? 500ms : 4s)));
@@ -176,7 +160,7 @@ class Run {
     nodes_.write_every(0ms);
     const auto is_up = [](const SimNode* node) { return node->answers() && node->process.view()->cluster_ok; };
     for (int i = 0; i < 100 && !std::ranges::all_of(cluster_.world.nodes().all(), is_up); ++i) cluster_.run_for(100ms);
-    if (cluster_.run_for(1s) && demand_settled("settles")) checker_.check_settled(setup_.is_released);
+    if (cluster_.run_for(1s) && demand_settled("settles")) checker_.check_settled();
   }
 
   const RunOrder& order_;
@@ -193,7 +177,6 @@ class Run {
 
 std::string RunOrder::str() const {
   std::string text = fmt::format("--seed {}{}", seed, is_released ? " --released" : "");
-  if (uses_older_release) text += " --older-release";
   if (change != nullptr) text += fmt::format(" --change {}", change->name);
   if (fault != nullptr) text += fmt::format(" --fault {} --step {}", fault->name, step);
   return text;
@@ -205,16 +188,14 @@ Setup setup_of_sweep(const RunOrder& order) {
   Setup setup{.persistence = kModes[order.seed % 4],
               .acknowledges_replica = (order.seed % 4 == 1 || order.seed % 4 == 2) == (order.seed / 4 % 2 == 0),
               .has_pods = order.seed % 3 != 2,
-              .is_released = order.is_released,
-              .uses_older_release = order.uses_older_release};
+              .is_released = order.is_released};
   if (order.change->prepare != nullptr) order.change->prepare(setup);
   return setup;
 }
 
 bool is_promised(const Setup& setup, const Change& change, const Mishaps::Kind& fault) {
   if (fault.is_only_by_name || (fault.needs_files && setup.persistence == Persistence::kNone)) return false;
-  const bool lacks_histories = setup.uses_older_release && (setup.is_released || change.mixes_releases);
-  return !fault.needs_histories || !(lacks_histories || change.leaves_one_node);
+  return !fault.needs_peers || !change.leaves_one_node;
 }
 
 RunResult run_whole(const RunOrder& order) {

@@ -23,8 +23,6 @@ struct RunOrder {
   const Mishaps::Kind* fault = nullptr;
   int step = 0;              // the fault comes after this step of the change
   bool is_released = false;  // all nodes are of the last release
-  // Release 0.3.0 takes the place of the last release.
-  bool uses_older_release = false;
   bool prints_trace = false;
 
   // The options that repeat this run.

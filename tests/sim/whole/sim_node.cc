@@ -24,17 +24,19 @@ Answer timed_out() {
 
 void SimNode::start(const RedisCluster& resource, sim::NodeSettings settings) {
   spec_ = resource.spec;
-  version_ = resource.spec.version.empty() ? resource.status.version : resource.spec.version;
-  live_digest_ = live ? config::digest_of(*live) : "";
+  version = resource.spec.version.empty() ? resource.status.version : resource.spec.version;
+  live_digest_ = config::digest_of(live);
   process.start(with_directives(std::move(settings)));
 }
 
 sim::NodeSettings SimNode::with_directives(sim::NodeSettings settings) const {
-  const std::map<std::string, std::string>& directives = live ? live->directives : spec_.config;
+  const std::map<std::string, std::string>& directives = live.directives;
   const auto has = [&](const char* name, const char* value) {
     return directives.contains(name) && directives.at(name) == value;
   };
-  settings.cluster.acknowledge_replica = has("acknowledge", "replica");
+  settings.cluster.acknowledge = has("acknowledge", "replica")   ? cluster::Acknowledge::kReplica
+                                 : has("acknowledge", "primary") ? cluster::Acknowledge::kPrimary
+                                                                 : cluster::Acknowledge::kAuto;
   settings.cluster.replica_no_failover = has("cluster-replica-no-failover", "yes");
   switch (spec_.persistence.mode) {
     case PersistenceMode::kNone:
@@ -51,7 +53,7 @@ sim::NodeSettings SimNode::with_directives(sim::NodeSettings settings) const {
 
 void SimNode::take_live_settings(config::LiveSettings settings) {
   live = std::move(settings);
-  live_digest_ = config::digest_of(*live);
+  live_digest_ = config::digest_of(live);
   process.reconfigure(with_directives(process.settings()));
 }
 
@@ -68,8 +70,6 @@ Answer SimNode::set_config(const std::map<std::string, std::string>& values) {
       settings.cluster.announce.zone = value;
     } else if (name == "cluster-announce-machine") {
       settings.cluster.announce.machine = value;
-    } else if (name == "cluster-voters") {
-      settings.cluster.classic_voters = value == "classic";
     } else {
       return Answer::refused("the model lacks " + name);
     }
@@ -81,15 +81,15 @@ Answer SimNode::set_config(const std::map<std::string, std::string>& values) {
 std::optional<NodeStatus> SimNode::status() {
   if (!answers()) return std::nullopt;
   NodeStatus status = reader_.read(process, cluster_);
-  status.version = version_;
+  status.version = version;
   status.instance = status.process = incarnation.value;
   status.persistence = to_string(spec_.persistence.mode);
   status.live_settings = live_digest_;
   // The model evicts nothing, so only the planner reads this limit.
-  const config::LiveDirectives& directives = live ? live->directives : spec_.config;
+  const config::LiveDirectives& directives = live.directives;
   if (directives.contains("maxmemory")) {
     const auto loaded = config::with_live_settings({}, {.directives = {{"maxmemory", directives.at("maxmemory")}}});
-    status.memory->maxmemory = loaded ? loaded->maxmemory : 0;
+    status.memory.maxmemory = loaded ? loaded->maxmemory : 0;
   }
   return status;
 }

@@ -56,7 +56,8 @@ class SimNode {
   InstanceId place;
   sim::KeyedNode& process;
   Incarnation incarnation;
-  std::optional<config::LiveSettings> live;  // nullopt: the node was started without any
+  config::LiveSettings live;
+  std::string version;  // of its program
 
  private:
   Answer carry_out(const admin::Decision& decision);
@@ -66,7 +67,6 @@ class SimNode {
 
   sim::KeyedCluster& cluster_;
   RedisClusterSpec spec_;
-  std::string version_;
   std::string live_digest_;
   StatusReader reader_;
   std::shared_ptr<sim::KeyMover> mover_;

@@ -27,15 +27,12 @@ void SimNodes::start(Start start) {
   const Endpoints& endpoints = start.instance.endpoints;
   SimNode& node = at(start.instance.id);
   node.incarnation = start.instance.incarnation;
-  node.live = std::move(start.live);
+  if (start.live) node.live = std::move(*start.live);
   node.process.change_address(endpoints.host);
   sim::NodeSettings settings{.memory_limit = start.memory_limit};
   settings.cluster.allow_replica_migration = !start.is_pod && drained_primaries_follow;
   settings.cluster.announce = {.ip = endpoints.host, .tcp_port = endpoints.port, .bus_port = endpoints.bus_port};
-  if (released && start.cluster.spec.version == released->version) {
-    settings.make_core = released->make;
-    settings.keeps_histories = released->keeps_histories;
-  }
+  if (released && start.cluster.spec.version == released->version) settings.make_core = released->make;
   cluster.trace_event("place", node.process.index(), -1, 0, 0, start.instance.id.str());
   node.start(start.cluster, std::move(settings));
 }

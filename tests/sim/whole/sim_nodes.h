@@ -19,8 +19,8 @@ class SimNodes {
  public:
   struct Start {
     const Instance& instance;
-    const RedisCluster& cluster;  // as it was when the instance's revision was rendered
-    std::optional<config::LiveSettings> live;
+    const RedisCluster& cluster;               // as it was when the instance's revision was rendered
+    std::optional<config::LiveSettings> live;  // nullopt: the record is lost, so the node finds its last settings
     uint64_t memory_limit = 0;
     bool is_pod = false;
   };

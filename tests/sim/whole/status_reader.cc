@@ -76,14 +76,14 @@ void read_keys(const sim::KeyedNode& node, uint64_t bytes_per_key, NodeStatus& o
   out.used_memory = out.keys * bytes_per_key;
   out.memory = NodeMemory{.limit = limit, .maxmemory = limit / 4 * 3};
   if (out.role == Role::kReplica) return;
-  out.memory->slot_bytes.resize(node.view()->self().slot_count);
+  out.memory.slot_bytes.resize(node.view()->self().slot_count);
   auto range = out.slots.begin();
   size_t passed = 0;  // slots of the earlier ranges
   for (const sim::Key& key : node.data().keys()) {
     for (; range != out.slots.end() && range->last < key.slot; ++range)
       passed += range->last.value - range->first.value + 1U;
     if (range != out.slots.end() && range->first <= key.slot) {
-      out.memory->slot_bytes[passed + key.slot.value - range->first.value] += bytes_per_key;
+      out.memory.slot_bytes[passed + key.slot.value - range->first.value] += bytes_per_key;
     } else if (node.view()->owner_of(key.slot) != nullptr) {
       ++out.foreign_keys;
     }
@@ -122,7 +122,6 @@ void StatusReader::read_view(const cluster::View& view, NodeStatus& out) {
   out.cluster_ok = view.cluster_ok;
   out.slots_served = static_cast<uint32_t>(view.slots->assigned - std::min(view.slots->assigned, view.slots_fail));
   out.generation = view.held.generation;
-  out.base = self.generation.base;
   if (view.loss.kind != cluster::DataLoss::Kind::kNone) out.last_loss = loss_of(view.loss);
   out.awaiting_data = view.down_reason == cluster::DownReason::kAwaitingTakeover;
   std::vector<PeerView> peers;
@@ -135,10 +134,10 @@ void StatusReader::read_view(const cluster::View& view, NodeStatus& out) {
                     .voters = list.voters,
                     .can_decide = !view.electorate.no_automatic_failover,
                     .chosen = list.chosen,
-                    .joint = list.joint,
-                    .wants_classic = view.placement.wants_classic};
+                    .joint = list.joint};
   out.zone = self.zone;
   out.machine = view.placement.machine;
+  out.acknowledge_fallback = view.acknowledge_fallback;
   out.shard_waits = view.shard_waits;
   out.members = view.members;
 }
@@ -150,7 +149,6 @@ NodeStatus StatusReader::read(const sim::KeyedNode& node, const sim::KeyedCluste
   read_replication(node, out);
   out.loading = !node.is_loaded() || node.link.state() == sim::ReplicaLink::State::kLoading;
   out.draining = node.is_stopping();
-  out.takes_ended_voters = out.cancels_migrations = out.chooses_voters = out.probes_reads = true;
   out.fencing_term = node.volume.fencing_term;
   if (node.volume.last_move) out.migration = migration_of(*node.volume.last_move, cluster.bytes_per_key);
   for (const sim::SetAsideData& file : node.volume.set_aside) {

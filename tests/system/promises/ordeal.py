@@ -1,13 +1,17 @@
 """The base of the ordeals, with the checks that end each cell."""
 
+import os
 from collections.abc import Callable
 from typing import Any
 
 from integration.lib.cluster import Cluster
 from integration.lib.resp import Connection
 from integration.lib.router import RouterCase
+from integration.lib.server import DEFAULTS, Kind
 from integration.lib.wait import until
-from system.promises.table import Table
+from system.promises.table import CATCH_UP, Table
+
+KIND = Kind(DEFAULTS.name, DEFAULTS.executable, {"assume-separate-machines": os.environ.get("GUCCHO_SEPARATE_MACHINES", "no")})
 
 
 def info_at(port: int) -> dict[str, str]:
@@ -24,21 +28,24 @@ def is_complete(info: dict[str, str]) -> bool:
 
 
 class Ordeal(RouterCase):
-    def table_at(self, port: Callable[[], int], only_released: bool = False) -> Table:
-        table = Table(port, only_released)
+    def table_at(self, port: Callable[[], int]) -> Table:
+        table = Table(port)
         self.addCleanup(table.close)
         table.begin()
         return table
 
     def cluster_with_table(self, primaries: int, replicas: int, **directives: Any) -> tuple[Cluster, Table]:
-        """The clients use the first node's router port."""
-        cluster = self.routed(primaries, replicas, **{"io_threads": 2, **directives})
+        """The clients use the first node's router port. The nodes have default settings."""
+        usual = {"kinds": [KIND] * primaries * (1 + replicas), "io_threads": 2}
+        cluster = self.routed(primaries, replicas, **(usual | directives))
         return cluster, self.table_at(lambda: cluster.servers[0].router_port)
 
     def expect_kept(self, table: Table, ports: list[int]) -> None:
         """The data is right, each feature goes on without help, and all nodes at these ports live and become complete."""
         table.verify()
+        table.verify_at(ports, CATCH_UP)
         table.take_turns()
+        table.verify_at(ports)
         until(lambda: all(is_complete(info_at(port)) for port in ports), 30, "all nodes are complete")
         for client in table.clients:
             with self.subTest(client.workload.name):

@@ -88,7 +88,8 @@ class Storm:
             if self._write:
                 reply = ask(connection, self._write_of(key))
                 exists = ask_until_served(connection, encode("EXISTS", key)) == b":1\r\n"
-                assert exists != bool(self._is_refusal(reply)) or not self._checks_data, \
+                has_run = not self._is_refusal(reply) or b"-OOM the command has run" in reply
+                assert exists == has_run or not self._checks_data, \
                     f"the key does not match the write's reply {reply[:100]!r} ... {reply[-200:]!r}"
 
     def _send_only(self, key: str, leave: threading.Event) -> None:

@@ -4,15 +4,19 @@ import contextlib
 import os
 import re
 import threading
+import time
 import traceback
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 
 from integration.lib.resp import Connection, ReplyError
+from system.promises.values import Strings
 from system.promises.workload import SPREAD, Workload, run_unit
 from system.promises.workloads import WORKLOADS
 
 PATIENCE = 30  # seconds for a reply
+CATCH_UP = 5  # seconds for a node to learn the settings that it has missed
+PARTLY_DONE = "ERR It was done at all nodes but"  # no refusal: the step has run
 
 
 @dataclass(frozen=True)
@@ -41,13 +45,15 @@ class Client:
         self._connection: Connection | None = None
         self._session: Connection | None = None
         self._is_in_doubt = False  # the connection ended before the last step's reply
+        self._is_at_new_node = False  # it may have been away
 
     def connect(self, protocol: int = 2) -> Connection:
         return Connection(self.port(), timeout=PATIENCE, protocol=protocol)
 
     @property
     def connection(self) -> Connection:
-        self._connection = self._connection or self.connect()
+        if not self._connection:
+            self._connection, self._is_at_new_node = self.connect(), True
         return self._connection
 
     def close(self) -> None:
@@ -56,7 +62,7 @@ class Client:
                 connection.close()
         self._connection = self._session = None
 
-    def attempt(self, action: Callable[["Client"], None], allowed: Allowed) -> None:
+    def attempt(self, action: Callable[[Client], None], allowed: Allowed) -> None:
         if self.problem:
             return
         try:
@@ -75,6 +81,9 @@ class Client:
     def write(self) -> None:
         if self._is_in_doubt:
             self.verify()
+        self._step()
+
+    def _step(self) -> None:
         if commands := self.workload.step(self.workload.done):
             connection = self.connection
             try:
@@ -82,9 +91,44 @@ class Client:
             except (EOFError, ConnectionError):
                 self._is_in_doubt = True
                 raise
+            except ReplyError as error:
+                if str(error).startswith(PARTLY_DONE):
+                    self.workload.done += 1
+                    self._is_in_doubt = False
+                raise
             self.workload.done += 1
 
+    def _verify_within(self, connection: Connection, seconds: float) -> None:
+        deadline = time.monotonic() + seconds
+        while time.monotonic() < deadline:
+            with contextlib.suppress(AssertionError):
+                return self.workload.verify(connection)
+            time.sleep(0.05)
+        self.workload.verify(connection)
+
+    def verify_at(self, ports: Sequence[int], seconds: float) -> None:
+        for port in ports:
+            with Connection(port, timeout=PATIENCE) as connection:
+                try:
+                    self._verify_within(connection, seconds)
+                except AssertionError as error:
+                    raise AssertionError(f"at port {port}: {error}") from None
+
     def verify(self) -> None:
+        if self.workload.belongs_to_cluster:
+            self._verify_cluster()
+        else:
+            self._verify_keys()
+
+    def _verify_cluster(self) -> None:
+        if self._is_in_doubt:  # one node cannot tell whether the step is still on its way from another
+            self._step()
+            self._is_in_doubt = False
+        connection = self.connection
+        self._verify_within(connection, CATCH_UP if self._is_at_new_node else 0)
+        self._is_at_new_node = False
+
+    def _verify_keys(self) -> None:
         try:
             self.workload.verify(self.connection)
         except AssertionError:
@@ -109,12 +153,13 @@ class Client:
 class Table:
     """`port` gives the router port for the next connection."""
 
-    def __init__(self, port: Callable[[], int], only_released: bool = False) -> None:
+    def __init__(self, port: Callable[[], int]) -> None:
         chosen = os.environ.get("GUCCHO_WORKLOADS", "")
-        self.clients = [Client(kind(), port) for kind in WORKLOADS if not chosen or kind.__name__ in chosen.split(",")]
-        assert self.clients, f"GUCCHO_WORKLOADS names no workload: {chosen}"
-        self.unreleased = [client.workload for client in self.clients if only_released and not client.workload.is_released]
-        self.clients = [client for client in self.clients if client.workload not in self.unreleased]
+        kinds = [kind for kind in WORKLOADS if not chosen or kind.__name__ in chosen.split(",")]
+        assert kinds, f"GUCCHO_WORKLOADS names no workload: {chosen}"
+        if all(kind.belongs_to_cluster for kind in kinds):
+            kinds.append(Strings)  # some ordeals cannot happen without keys
+        self.clients = [Client(kind(), port) for kind in kinds]
 
     @contextlib.contextmanager
     def _side_by_side(self, work: Callable[[Client], object]) -> Iterator[None]:
@@ -128,9 +173,10 @@ class Table:
                 thread.join()
 
     def begin(self) -> None:
-        """In an empty cluster."""
+        """In a cluster without keys. What belongs to the cluster must have outlived a flush."""
         for client in self.clients:
-            client.workload.done = 0
+            if not client.workload.belongs_to_cluster:
+                client.workload.done = 0
             client.attempt(Client.define, NOTHING)
         self.take_turns()
 
@@ -144,6 +190,12 @@ class Table:
     def verify(self) -> None:
         with self._side_by_side(lambda client: client.attempt(Client.verify, NOTHING)):
             pass
+
+    def verify_at(self, ports: Sequence[int], seconds: float = 0) -> None:
+        """The node at each of these cluster ports has all that belongs to the cluster, at once or within that time."""
+        for client in self.clients:
+            if client.workload.belongs_to_cluster:
+                client.attempt(lambda client: client.verify_at(ports, seconds), NOTHING)
 
     @contextlib.contextmanager
     def running(self, allowed: Allowed = NOTHING, pause: float = 0.1) -> Iterator[None]:
@@ -163,9 +215,12 @@ class Table:
         return [client.workload.done for client in self.clients]
 
     def move_to(self, port: Callable[[], int], progress: list[int] | None = None) -> None:
-        """To a cluster that has the data as of `progress`, or else as of now."""
+        """To a cluster that has the data as of `progress`, or else as of now. A copy of the keys neither brings what
+        belongs to another cluster, nor takes back what belongs to this one."""
         for client, done in zip(self.clients, progress or self.progress(), strict=True):
             client.close()
+            if client.workload.belongs_to_cluster:
+                done = client.workload.done if client.port() == port() else 0
             client.port, client.workload.done = port, done
 
     def close(self) -> None:

@@ -260,7 +260,7 @@ class JsonDocuments(ValueWorkload):
 class BloomFilters(ValueWorkload):
     """The filters begin so small that they grow several times. The first 39,000 steps meet no false positive."""
 
-    groups, value_type, is_released = ("bf",), "bloom", False
+    groups, value_type = ("bf",), "bloom"
 
     def definitions(self) -> list[Command]:
         return [("BF.RESERVE", self.key(number), 1e-30, 13) for number in range(SPREAD)]
@@ -283,7 +283,7 @@ class BloomFilters(ValueWorkload):
 
 
 class Suggestions(ValueWorkload):
-    groups, value_type, is_released = ("suggestion",), "suggestions", False
+    groups, value_type = ("suggestion",), "suggestions"
 
     def add(self, key: str, number: int) -> list[Command]:
         return [("FT.SUGADD", key, f"Größe {number:08}", number + 1, "INCR", "PAYLOAD", number)]

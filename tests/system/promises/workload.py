@@ -41,7 +41,8 @@ class Workload:
 
     groups: tuple[str, ...] = ()  # of the command table
     value_type = ""  # a folder of node/types
-    is_released = True  # the last release has the feature
+    # Each node holds all of such a state, and no flush or copy of keys concerns it. Its steps may be repeated.
+    belongs_to_cluster = False
 
     def __init__(self) -> None:
         self.name = type(self).__name__

@@ -1,6 +1,6 @@
 """The rows of the table."""
 
-from system.promises import indexes, programs, values
+from system.promises import indexes, programs, settings, values
 from system.promises.workload import Workload
 
 WORKLOADS: list[type[Workload]] = [
@@ -10,4 +10,5 @@ WORKLOADS: list[type[Workload]] = [
     programs.Transactions, programs.Scripts, programs.Functions, programs.Renames, programs.Listings,
     programs.SlotMaps, programs.BlockedClients, programs.Subscriptions, programs.Tracking,
     indexes.TextIndexes, indexes.VectorIndexes, indexes.Aliases, indexes.Cursors,
+    settings.Directives, settings.Users,
 ]

@@ -45,6 +45,21 @@ TEST(Users, NewOnesMayDoNothing) {
   EXPECT_EQ(users.find("b")->describe(), "off sanitize-payload &* -@all");
 }
 
+TEST(Users, AChangeLeavesEarlierCopiesAlone) {
+  Users users(kRules);
+  for (int number = 1999; number >= 1000; --number) ASSERT_TRUE(set(users, "u" + std::to_string(number), {}));
+  const Users before = users;
+  ASSERT_TRUE(set(users, "u1001", {"on"}));
+  ASSERT_TRUE(users.remove("u1000"));
+  EXPECT_FALSE(before.find("u1001")->enabled());
+  EXPECT_TRUE(users.find("u1001")->enabled());
+  EXPECT_NE(before.find("u1000"), nullptr);
+  EXPECT_EQ(users.find("u1000"), nullptr);
+  const std::vector<UserRef> all = users.all();
+  ASSERT_EQ(all.size(), 1000U);
+  for (size_t i = 1; i < all.size(); ++i) EXPECT_EQ(all[i]->name(), "u" + std::to_string(1000 + i));
+}
+
 TEST(Users, Authenticate) {
   Users users(kRules);
   ASSERT_TRUE(set(users, "a", {">secret", ">other"}));

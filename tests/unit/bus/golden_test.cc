@@ -57,9 +57,9 @@ TEST(Golden, WritesTheSameBytes) {
 TEST(Golden, OurMarkLiesInBytesThatRedisDoesNotRead) {
   auto m = decode(redis_pong());
   ASSERT_TRUE(m.has_value());
-  m->header.own = OwnHeader{.version = 1, .release = {.major = 1, .minor = 2, .patch = 255}, .electorate_tag = 0x0102};
+  m->header.own = OwnHeader{.release = {.major = 1, .minor = 2, .patch = 255}, .electorate_tag = 0x0102};
   std::string bytes = encode(*m);
-  EXPECT_EQ(bytes.substr(2216, 4), "GUCC");
+  EXPECT_EQ(bytes.substr(2216, 5), "GUCC\x08");
   EXPECT_EQ(bytes.substr(2234, 3), "\x01\x02\xff");
   EXPECT_EQ(decode(bytes)->header.own, m->header.own);
   bytes.replace(2216, 30, 30, '\0');

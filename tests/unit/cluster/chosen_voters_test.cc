@@ -107,21 +107,20 @@ TEST_F(ChosenVoters, MorePrimariesThanAListHoldsGoThereAndBack) {
   EXPECT_TRUE(f.run_until([&] { return f.view(0).electorate.primaries; }));
 }
 
-TEST(JointList, AnOlderReleaseReadsThatItHasForgottenItsVotes) {
+TEST(JointList, IsReadWithAndWithoutItsPrefix) {
   const NodeId id = Rng(1).node_id();
   OwnState own;
   own.shard_id = id;
+  std::string prefixed = print_own_file(own);
+  prefixed += "forgot 1\noptional-joint-voters 2 " + id.str() + " joint " + id.str() + "\n";
+  prefixed += "optional-joint-optional-chosen 1 0\n";
   own.electorate.list = {.version = 2, .founder = id, .voters = {id}, .chosen = true, .joint = true};
-  std::string text = print_own_file(own);
-  const auto ours = parse_own_file(text);
-  ASSERT_TRUE(ours);
-  EXPECT_EQ(ours->electorate.list, own.electorate.list);
-  EXPECT_FALSE(ours->electorate.unsure || ours->forgot);
-  text.resize(text.find("optional-"));
-  const auto older = parse_own_file(text);
-  ASSERT_TRUE(older);
-  EXPECT_TRUE(older->electorate.unsure);
-  EXPECT_EQ(older->electorate.list.version, 0U);
+  for (const std::string& text : {print_own_file(own), prefixed}) {
+    const auto read = parse_own_file(text);
+    ASSERT_TRUE(read) << text;
+    EXPECT_EQ(read->electorate.list, own.electorate.list);
+    EXPECT_FALSE(read->electorate.unsure || read->forgot);
+  }
 }
 
 }  // namespace

@@ -63,6 +63,7 @@ void Fabric::run(Millis time) {
 }
 
 bool Fabric::run_until(const std::function<bool()>& condition, Millis limit) {
+  const auto boot_of = [this](const Peer& p) { return sends_receipts ? 2 * p.incarnation + 1 : 0; };
   const Instant end = now + limit;
   while (now < end) {
     if (condition()) return true;
@@ -108,9 +109,19 @@ bool Fabric::run_until(const std::function<bool()>& condition, Millis limit) {
                                .last_interaction = now,
                                .down_since = p.down_since,
                                .full_sync = p.full_sync,
+                               .boot = boot_of(p),
                                .history = p.history});
       } else {
-        step(i, ReplicationStatus{.offset = p.offset, .writes_stopped = v.writes_paused, .history = p.history});
+        ReplicationStatus status{.offset = p.offset,
+                                 .writes_stopped = v.writes_paused,
+                                 .boot = boot_of(p),
+                                 .rule_version = v.member_rule.version,
+                                 .history = p.history};
+        for (size_t r = 0; r < peers.size() && sends_receipts; ++r) {
+          if (peers[r].member != nullptr && peers[r].replica_synced && view(r).self().primary_id == id(i))
+            status.replicas.push_back({id(r), boot_of(peers[r]), peers[r].offset});
+        }
+        step(i, status);
       }
       step(i, Tick{});
     }
@@ -212,7 +223,9 @@ void Fabric::deliver(size_t i, const SendMessage& s) {
   if (separated(i, to) || peers[w->to].closed_ports.contains(w->port)) return;
   const LinkId name = w->from == i ? w->in : w->out;
   const uint64_t incarnation = peers[to].incarnation;
-  auto bytes = std::make_shared<std::string>(bus::encode(peers[i].redis ? as_redis(*s.message) : *s.message));
+  bus::Message sent = peers[i].redis ? as_redis(*s.message) : *s.message;
+  if (peers[i].release && sent.header.own) sent.header.own->release = *peers[i].release;
+  auto bytes = std::make_shared<std::string>(bus::encode(sent));
   after(kHop + congestion, [this, i, to, name, incarnation, bytes] {
     if (!alive(to, incarnation)) return;
     auto message = bus::decode(*bytes);

@@ -43,6 +43,7 @@ class Fabric {
     bool sync_blocked = false;    // a full sync that does not end
     std::set<uint16_t> closed_ports;  // a firewall drops the connections to these
     bool redis = false;           // speaks as a redis-server: without what is ours in its messages
+    std::optional<bus::Release> release;  // its messages tell this release, and not that of this build
     std::optional<Instant> down_since;
     std::vector<bus::Message> sent;
     size_t light_links = 0;  // how often a link was given light frames
@@ -53,6 +54,7 @@ class Fabric {
   std::vector<Peer> peers;
   size_t saves = 0;
   Millis congestion{0};     // each message takes this much longer
+  bool sends_receipts = false;  // synced replicas report their progress, so they join in-sync sets
   bool host_names = false;  // those that are added announce one
 
   size_t add(Config config = {});

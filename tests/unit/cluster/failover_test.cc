@@ -363,20 +363,13 @@ TEST(Failover, WhatTheWinnerSaidAsACandidateComesTooLate) {
   Fabric f;
   ASSERT_TRUE(f.form(3, 1));
   ASSERT_EQ(f.request(3, request::Failover{request::Failover::Mode::kForce}), "OK");
-  bus::Message ping = last_ping_of(f, 1);
-  hand_in(f, 1, 3, ping);
-  const bus::Message pong = f.peers[3].sent.back();
-  ping.header.own->version = bus::OwnHeader::kOneServerVersion;
-  hand_in(f, 1, 3, ping);
-  const bus::Message pong_to_older = f.peers[3].sent.back();
   hand_in(f, 1, 3, last_ping_of(f, 1));
+  const bus::Message pong = f.peers[3].sent.back();
   ASSERT_TRUE(f.run_until([&] { return took_over(f, 3, 1); }));
   const uint64_t won = f.view(3).self().config_epoch.value;
   ASSERT_EQ(pong.header.current_epoch.value, won);
   hand_in(f, 3, 1, pong);
   EXPECT_EQ(f.owner(1, 0), 3u);
-  ASSERT_EQ(pong_to_older.header.type, bus::MessageType::kPong);
-  EXPECT_LT(pong_to_older.header.current_epoch.value, won) << "release 0.1.0 knows a late heartbeat only by its epoch";
 }
 
 TEST(Failover, VotesFromBeforeThePrimarysNewEpochDoNotCount) {

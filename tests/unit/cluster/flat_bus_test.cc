@@ -31,7 +31,7 @@ class FlatBusTest : public ::testing::Test {
   Fabric f;
 };
 
-TEST_F(FlatBusTest, AnOlderMemberBringsTheFullMeshBack) {
+TEST_F(FlatBusTest, AnotherServerBringsTheFullMeshBack) {
   EXPECT_LE(ping_rate(), 2 * 8 + 2U) << "three voters and five siblings, twice a second, and one at random";
   f.kill(kNodes - 1);
   f.peers[kNodes - 1].redis = true;

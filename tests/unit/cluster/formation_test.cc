@@ -201,6 +201,7 @@ TEST(Formation, AddressesAreTakenAsRedisTakesThem) {
                          "g::"}) {
     EXPECT_EQ(answer(ip), std::string("-ERR Invalid node address specified: ") + ip + ":7000");
   }
+  EXPECT_NE(f.request(0, request::Meet{.ip = std::string("127.0.0.1\0x", 11), .port = 7000}), "OK");
 }
 
 }  // namespace

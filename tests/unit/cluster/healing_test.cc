@@ -91,7 +91,7 @@ TEST(ProvisionalRoster, KeepsThePredecessorAndItsNewestMembersUntilTheFirstRealO
 
 TEST(FirstRoster, AWinnerGivesNoSlotsAwayBeforeAMajorityHasStoredIt) {
   Fabric f;
-  ASSERT_TRUE(f.form(3, 1, {.acknowledge_replica = true}));
+  ASSERT_TRUE(f.form(3, 1, {.acknowledge = Acknowledge::kReplica}));
   f.run(Millis(3000));
   ASSERT_EQ(f.request(3, request::Failover{.mode = request::Failover::Mode::kForce, .accepts_loss = true}), "OK");
   ASSERT_TRUE(f.run_until([&] { return f.view(3).self().is_primary(); }));
@@ -104,11 +104,11 @@ TEST(FirstRoster, AWinnerGivesNoSlotsAwayBeforeAMajorityHasStoredIt) {
 // Primary 0 ends `acknowledge replica` and dies before one node hears of that. Its replica 3 was no member.
 void expect_failover_though_one_node_missed_the_switch(size_t node) {
   Fabric f;
-  ASSERT_TRUE(f.form(3, 1, {.acknowledge_replica = true}));
+  ASSERT_TRUE(f.form(3, 1, {.acknowledge = Acknowledge::kReplica}));
   f.run(Millis(3000));
   f.partition({node});
   for (size_t i = 0; i < f.peers.size(); ++i) {
-    f.peers[i].config.acknowledge_replica = false;
+    f.peers[i].config.acknowledge = Acknowledge::kPrimary;
     f.step(i, ConfigChanged{f.peers[i].config});
   }
   f.run(Millis(50));

@@ -51,7 +51,7 @@ TEST(Health, OtherMessagesDoNotHideThatAPrimaryOnlySends) {
 
 TEST(Health, AFrozenPrimaryIsReplacedSoonAfterTheTimeoutAndNeverBefore) {
   std::vector<Micros> times;
-  for (int phase = 0; phase < 600; phase += 60) {
+  for (int phase = 0; phase < 600; phase += 20) {
     Fabric f;
     ASSERT_TRUE(f.form(3, 1));
     f.run(Millis(5000 + 7 * phase));

@@ -79,6 +79,28 @@ TEST(Meet, ANodeAloneRefusesAClusterIfKeysArriveDuringTheHandshake) {
   }
 }
 
+TEST(Meet, APlainServerJoinsOnlyAfterTheClusterIsEnabled) {
+  for (const bool redis : {false, true}) {
+    Fabric f;
+    const size_t sender = f.add();
+    f.peers[sender].redis = redis;
+    Config config;
+    config.may_be_lone = config.stays_lone = true;
+    const size_t alone = f.add(config);
+    ASSERT_EQ(f.request(sender, meet(f, alone, NodeId())), "OK");
+    f.run(Millis{5000});
+    EXPECT_TRUE(f.logged(alone, "CONFIG SET cluster-enabled yes"));
+    EXPECT_TRUE(f.view(alone).lone);
+    EXPECT_EQ(f.view(sender).nodes.size(), 1u);
+
+    f.peers[alone].config.stays_lone = false;
+    f.step(alone, ConfigChanged{f.peers[alone].config});
+    EXPECT_TRUE(f.view(alone).lone);
+    ASSERT_EQ(f.request(sender, meet(f, alone, NodeId())), "OK");
+    EXPECT_TRUE(f.run_until([&] { return f.view(alone).find(f.id(sender)) != nullptr; }));
+  }
+}
+
 TEST(MeetNamesANode, TheOneThatIsMeantJoins) {
   for (const bool redis : {false, true}) {
     Fabric f;
@@ -214,6 +236,16 @@ TEST(HostNames, AClusterWhoseAddressesAllChangedFindsItself) {
     }
     return f.all_ok();
   }));
+}
+
+TEST(Meet, EachIntroducedPeerIsSavedBeforeItIsShown) {
+  Fabric f;
+  for (int i = 0; i < 3; ++i) f.add();
+  for (const size_t peer : {1U, 2U}) {
+    ASSERT_EQ(f.request(0, meet(f, peer, NodeId())), "OK");
+    ASSERT_TRUE(f.run_until([&] { return f.view(0).find(f.id(peer)) != nullptr; }));
+    EXPECT_NE(f.peers[0].conf.find(f.id(peer).view()), std::string::npos) << peer;
+  }
 }
 
 }  // namespace

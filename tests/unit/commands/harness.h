@@ -144,6 +144,9 @@ struct FakeHost : ClusterHost,
   void reopen_slot(uint64_t, Slot) override {}
   bool uses_lock(uint64_t) override { return false; }
   std::vector<uint64_t> used_locks() override { return {}; }
+  Status check_setting(const Context&) override { return {}; }
+  void share_setting(const Context&) override {}
+  Status renew_bus_secret() override { return {}; }
   std::vector<std::string> shared_settings() override { return {}; }
   void note_shared_settings(std::span<const std::string_view>) override {}
   void list_doubtful_transactions(Context& c) override { c.reply.array(0); }

@@ -73,7 +73,6 @@ TEST(ConfigSet, Refusals) {
            {{{"loglevel", "foo"}},
             FAILED("loglevel", "argument(s) must be one of the following: debug, verbose, notice, warning, nothing")},
            {{{"databases", "3"}}, FAILED("databases", "can't set immutable config")},
-           {{{"cluster-enabled", "no"}}, FAILED("cluster-enabled", "can't set immutable config")},
            {{{"dir", "/tmp"}, {"hz", "3"}}, FAILED("dir", "can't set protected config")},
            {{{"maxmemory", "1gb"}, {"MAXMEMORY", "2gb"}}, FAILED("MAXMEMORY", "duplicate parameter")},
            {{{"client-output-buffer-limit", "normal 0 0"}},

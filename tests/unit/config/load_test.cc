@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include <map>
+#include <set>
 
 #include "node/base/glob.h"
 
@@ -45,8 +46,36 @@ std::string error_of(const Result<Loaded>& r) {
 TEST(Load, NothingGivesDefaults) {
   const Result<Loaded> r = load_args({});
   ASSERT_TRUE(r) << error_of(r);
-  EXPECT_EQ(r->config, Config());
+  EXPECT_EQ(r->config, Config{.appendonly = true});
   EXPECT_EQ(r->config.cluster_node_timeout, Millis(1000));
+}
+
+TEST(Load, OnlyAConfigurationThatAsksForNoFilesGetsTheAof) {
+  const auto files_of = [](const std::string& text) {
+    const Config c = load_text(text)->config;
+    return std::pair(c.appendonly, c.appendfsync);
+  };
+  EXPECT_EQ(files_of("cluster-enabled yes\ndbfilename a.rdb"), std::pair(true, Fsync::kAuto));
+  EXPECT_EQ(files_of("appendfsync always"), std::pair(true, Fsync::kAlways));
+  EXPECT_EQ(files_of("appendonly yes"), std::pair(true, Fsync::kEverysec));
+  EXPECT_EQ(files_of("appendonly yes\nappendfsync auto"), std::pair(true, Fsync::kAuto));
+  for (const char* text : {"appendonly no", "save \"\"", "save 60 1", "dbfilename dump.rdb"})
+    EXPECT_FALSE(files_of(text).first) << text;
+}
+
+TEST(Load, ANodeWithItsOwnNodesConfKeepsTheAofThatItHas) {
+  const auto folder = [](const std::string& text, const std::set<std::string>& present) {
+    const Files files{.read = [&](const std::string&) { return Result<std::string>("cluster-config-file b.conf\n" + text); },
+                      .matching = {},
+                      .exists = [&](const std::string& path) { return present.contains(path.substr(path.find('/') + 1)); }};
+    return load({.file = "f"}, files)->config.appenddirname;
+  };
+  const std::string manifest = "appendonlydir/appendonly.aof.manifest";
+  EXPECT_EQ(folder("dir d", {}), "appendonlydir-b.conf");
+  EXPECT_EQ(folder("dir d", {manifest}), "appendonlydir");
+  EXPECT_EQ(folder("dir d", {manifest, "nodes.conf"}), "appendonlydir-b.conf");
+  EXPECT_EQ(folder("dir d\nappendonly yes", {}), "appendonlydir");
+  EXPECT_EQ(folder("dir d\nappendonly yes", {"appendonlydir-b.conf"}), "appendonlydir-b.conf");
 }
 
 TEST(Load, AnExampleOfEveryKind) {
@@ -281,7 +310,7 @@ TEST(Load, DirectivesOfThePast) {
   const Result<Loaded> r =
       load_text("list-max-ziplist-entries 512\nLIST-max-ziplist-value 64\nlua-replicate-commands yes\n");
   ASSERT_TRUE(r) << error_of(r);
-  EXPECT_EQ(r->config, Config());
+  EXPECT_EQ(r->config, load_text("")->config);
   EXPECT_TRUE(r->warnings.empty());
 }
 
@@ -370,6 +399,7 @@ TEST(Load, TheFileOfADistribution) {
   expected.logfile = "/var/log/redis/redis-server.log";
   expected.dir = "/var/lib/redis";
   expected.supervised = Supervised::kSystemd;
+  expected.appendfsync = Fsync::kEverysec;
   expected.save = {{Seconds(3600), 1}, {Seconds(300), 100}, {Seconds(60), 10000}};
   EXPECT_EQ(r->config, expected);
   EXPECT_TRUE(r->warnings.empty());

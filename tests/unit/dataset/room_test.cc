@@ -45,7 +45,6 @@ class OneWorker final : public Host, public Worker {
   std::string checkpoints() const override { return {}; }
   timelines::TimelineHistory timeline_history() const override { return {}; }
   std::string index_catalog() const override { return {}; }
-  std::string index_sizes() const override { return {}; }
   Status load_index_catalog(std::string_view) override { return {}; }
   void update_checkpoints(std::string_view) override {}
   uint64_t key_count() const override { return keyspaces()[0]->keys(); }

@@ -27,7 +27,7 @@ class StatePathTest : public testing::Test {
     RedisCluster cluster;
     cluster.key = {"default", name};
     cluster.spec.primaries = 1;
-    cluster.spec.version = "0.1.0";
+    cluster.spec.version = "0.5.0";
     cluster.spec.local.host = "127.0.0.1";
     ASSERT_TRUE(local::apply(*make_state({}, name), cluster));
   }

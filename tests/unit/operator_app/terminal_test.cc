@@ -32,6 +32,13 @@ TEST(Folded, BreaksBetweenWordsAndNeverInACharacter) {
   EXPECT_EQ(shortened("éééé", 3), "éé>");
 }
 
+TEST(Shortened, CountsTheColumnsThatATerminalShows) {
+  EXPECT_EQ(shortened("€→€", 3), "€→€");
+  EXPECT_EQ(shortened("e\u0301e\u0301e\u0301e\u0301", 3), "e\u0301e\u0301>");
+  EXPECT_EQ(shortened("🙂🙂", 3), "🙂>");
+  EXPECT_EQ(shortened("\x80\xff\x80\xe2", 3), "\x80\xff>");
+}
+
 std::vector<Row> many_rows(int count) {
   std::vector<Row> rows;
   for (int shard = 0; shard < count; ++shard) rows.push_back({.place = {shard, 0}, .state = "serving"});

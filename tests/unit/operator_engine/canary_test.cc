@@ -57,10 +57,12 @@ TEST_P(Canary, PodsThatAreMadeMeanwhileKeepWhatWorked) {
   ASSERT_EQ(renewed_pods(), 1) << d_.story();
 
   for (int shard = 0; shard < 3; ++shard) {
-    d_.world.delete_pod({shard, 0});
+    // The first pod may be the one that tries the revision.
+    const InstanceId running{shard, d_.world.nodes().find({shard, 0}) != nullptr ? 0 : 1};
+    d_.world.delete_pod(running);
     play(150);
     EXPECT_EQ(renewed_pods(), 1) << d_.story();
-    EXPECT_NE(d_.world.nodes().find({shard, 0}), nullptr) << d_.story();
+    EXPECT_NE(d_.world.nodes().find(running), nullptr) << d_.story();
   }
   spec().primaries = 4;
   play(50);

@@ -43,6 +43,9 @@ class Chaos {
     }
     calm();
     ASSERT_TRUE(d_.settle(1500)) << history_ << d_.story();
+    // Gossip that was under way may tell a node of a forgotten one again.
+    d_.rounds(10);
+    ASSERT_TRUE(d_.settle(1500)) << history_ << d_.story();
     uint64_t keys = 0;
     size_t slots = 0;
     for (SimNode* node : d_.world.nodes().all()) {

@@ -22,7 +22,7 @@ uint64_t seed_count() {
 class Mishaps {
  public:
   explicit Mishaps(uint64_t seed) : rng_(seed), claims_(rng_.below(2) == 0), d_(first_spec(), seed) {
-    d_.world.pods.emplace();
+    d_.world.pods = FakeWorld::Pods();
     d_.world.pods->claims = claims_;
     d_.world.pods->machines = {"a", "b", "c"};
   }
@@ -96,7 +96,7 @@ class Mishaps {
   }
 
   void change(const std::string& value) {
-    spec().config["hz"] = value;
+    spec().config["tcp-backlog"] = value;
     ++d_.world.resource().generation;
   }
 

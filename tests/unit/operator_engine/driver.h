@@ -15,7 +15,6 @@ inline RedisCluster cluster_of(int primaries, int replicas, PersistenceMode mode
   cluster.uid = "uid-1";
   cluster.spec.primaries = primaries;
   cluster.spec.replicas_per_primary = replicas;
-  cluster.spec.version = "0.1.0";
   cluster.spec.persistence.mode = mode;
   return cluster;
 }
@@ -51,7 +50,7 @@ class Driver {
   bool settled() const {
     return !last.failed && last.plan && last.plan->steps.empty() && last.plan->status.phase == Phase::kReady;
   }
-  const RedisClusterStatus& status() const { return last.plan->status; }
+  const RedisClusterStatus& status() const { return last.plan.value().status; }
   ConditionStatus condition(const std::string& type) const { return status().condition(type)->status; }
   // What it would take to understand a failure.
   std::string story() const {

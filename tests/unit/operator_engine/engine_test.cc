@@ -33,13 +33,29 @@ TEST(Engine, BringsAClusterUpAndStops) {
   EXPECT_EQ(world.resource().status.phase, Phase::kReady) << "the last status is written at the stop";
 }
 
+// With an empty queue, the engine reads the clock twice: to look for due rounds, and for the length of its wait.
+class WatchedClock : public SystemClock {
+ public:
+  Instant now() const override {
+    ++readings;
+    return SystemClock::now();
+  }
+  mutable std::atomic<int> readings = 0;
+};
+
 TEST(Engine, AStopEndsAnIdleWait) {
   FakeWorld world;
-  const SystemClock clock;
-  std::stop_source stop;
+  const WatchedClock clock;
   Engine engine(Parts{world, world, world, world, clock}, EngineOptions{});
-  std::jthread stopper([&] { stop.request_stop(); });
-  engine.run(2, stop.get_token());
+  std::jthread runner([&](const std::stop_token& stop) { engine.run(2, stop); });
+  const Instant began = SystemClock().now();
+  const auto elapsed = [began] { return SystemClock().now() - began; };
+  constexpr std::chrono::seconds kHalfOfTheWait{30};
+  while (clock.readings < 2 && elapsed() < kHalfOfTheWait) std::this_thread::sleep_for(Millis(1));
+  runner.request_stop();
+  runner.join();
+  EXPECT_EQ(clock.readings, 2);
+  EXPECT_LT(elapsed(), kHalfOfTheWait);
 }
 
 }  // namespace

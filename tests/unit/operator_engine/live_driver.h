@@ -44,9 +44,7 @@ class LiveDriver : public Driver {
 
   std::vector<config::LiveSettings> of_nodes() {
     std::vector<config::LiveSettings> out;
-    for (const SimNode* node : world.nodes().all()) {
-      if (node->live) out.push_back(*node->live);
-    }
+    for (const SimNode* node : world.nodes().all()) out.push_back(node->live);
     return out;
   }
   static bool accepts(const config::LiveSettings& node, const std::string& user, const std::string& password) {
@@ -72,7 +70,6 @@ class LiveDriver : public Driver {
  private:
   static RedisCluster live_cluster(const std::function<void(RedisClusterSpec&)>& change) {
     RedisCluster cluster = cluster_of(1, 2);
-    cluster.spec.version = "0.2.0";
     cluster.spec.rotation_grace_seconds = kGraceSeconds;
     if (change) change(cluster.spec);
     return cluster;
@@ -110,11 +107,9 @@ class LiveDriver : public Driver {
   void check() {
     SCOPED_TRACE(world.journal().back());
     const std::vector<config::LiveSettings> nodes = of_nodes();
-    const bool has_old_nodes = std::ranges::any_of(world.nodes().all(), [](const SimNode* n) { return !n->live; });
     for (const config::LiveSettings& node : nodes) {
       for (const config::LiveSettings& other : nodes) check_link(node, other);
       if (world.shown) check_application(*world.shown, node);
-      EXPECT_FALSE(has_old_nodes && (node.logs_in_as_node || node.links_tls || node.bus != config::BusTls::kAccepted));
     }
   }
 

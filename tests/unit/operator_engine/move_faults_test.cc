@@ -154,7 +154,7 @@ TEST_F(MoveFaults, AReplicaIsReplacedAndForgottenDuringAWait) {
 
 TEST_F(MoveFaults, ARolloutGoesOnAfterALongWait) {
   grow_and_wait();
-  new_spec().config["hz"] = "20";
+  new_spec().config["tcp-backlog"] = "20";
   play(std::chrono::seconds(1));
   EXPECT_THAT(d.status().condition("RolloutPending")->message, HasSubstr("0 of 6 restarted: 0-0 moves slots"));
   for (int i = 0; i < 10; ++i) {

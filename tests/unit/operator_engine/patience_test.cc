@@ -134,7 +134,7 @@ TEST(Webhook, OfThirtySecondsOnlyDelaysAndNoRestartUsesAnOldObservation) {
   p.world.delay = 30s;
   p.world.maintain_writes = true;
   ASSERT_TRUE(p.settle());
-  p.world.resource().spec.config["maxmemory-policy"] = "allkeys-lru";
+  p.world.resource().spec.config["tcp-backlog"] = "20";
   ASSERT_TRUE(p.settle());
   EXPECT_THAT(p.world.ages_at_restart, testing::AllOf(testing::SizeIs(6), testing::Each(testing::Le(5s))));
 }

@@ -22,7 +22,7 @@ class Pods : public testing::Test {
     RedisCluster cluster = cluster_of(primaries, replicas, claims ? PersistenceMode::kLog : PersistenceMode::kNone);
     cluster.spec.placement.spread = true;
     d = std::make_unique<Driver>(cluster);
-    d->world.pods.emplace();
+    d->world.pods = FakeWorld::Pods();
     d->world.pods->claims = claims;
     d->world.pods->machines = std::move(machines);
     ASSERT_TRUE(d->settle()) << d->story();
@@ -77,7 +77,7 @@ class Pods : public testing::Test {
 
 TEST_F(Pods, ShardsWithoutReplicasGetOneForTheirRestart) {
   start(2, 0, /*claims=*/false);
-  spec().config["hz"] = "20";
+  spec().config["tcp-backlog"] = "20";
   EXPECT_EQ(fewest_copies_in(400), 1);
   expect_whole(2 * kKeysEach);
   EXPECT_EQ(restarts(), 2) << "the extra replicas start with the new spec";
@@ -89,7 +89,7 @@ TEST_F(Pods, ShardsWithoutReplicasGetOneForTheirRestart) {
 TEST_F(Pods, WithAPauseTheyRestartFromTheirFiles) {
   start(2, 0, /*claims=*/true);
   spec().allow_pause = true;
-  spec().config["hz"] = "20";
+  spec().config["tcp-backlog"] = "20";
   expect_whole(2 * kKeysEach);
   EXPECT_EQ(restarts(), 2);
   EXPECT_THAT(acts(), Not(Contains("ensure_shard 0 2")));

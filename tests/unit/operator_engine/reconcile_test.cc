@@ -66,7 +66,7 @@ TEST(Formation, AnInterruptedOneIsFinishedWithItsOwnCount) {
   d.world.faults.dies_after = -1;
   d.new_operator();
   d.world.resource().spec.primaries = 6;
-  for (int i = 0; i < 50 && d.status().primaries < 3; ++i) d.last = d.round();
+  for (int i = 0; i < 50 && (!d.last.plan || d.status().primaries < 3); ++i) d.last = d.round();
   EXPECT_EQ(d.status().primaries, 3) << d.story();
   EXPECT_EQ(d.world.nodes().slots_moved(), 0u) << "formed first, then changed";
   ASSERT_TRUE(d.settle()) << d.story();
@@ -180,7 +180,9 @@ TEST(Repair, AShardAllOfWhoseStorageIsGoneIsReplacedAndTheLossIsSaid) {
 }
 
 TEST(TakeOver, OnePlusOneByProofOfDeath) {
-  Driver d(cluster_of(1, 1));
+  RedisCluster cache = cluster_of(1, 1);
+  cache.spec.acknowledge = Acknowledge::kPrimary;
+  Driver d(cache);
   ASSERT_TRUE(d.settle());
   d.world.nodes().write(7);
   d.last = d.round();

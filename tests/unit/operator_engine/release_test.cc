@@ -14,16 +14,16 @@ struct Case {
 };
 
 TEST(Release, IsResolvedOnceAndChangedByTheSpecAlone) {
-  const Release own{.version = "0.3.0", .image = "host:5000/guccho:0.3.0"};
+  const Release own{.version = "0.7.0", .image = "host:5000/guccho:0.7.0"};
   const std::vector<Case> cases = {
-      {"a new cluster gets the operator's own", "", "", "", "", "0.3.0", "host:5000/guccho:0.3.0"},
-      {"a newer operator changes nothing", "", "", "0.2.0", "guccho:0.2.0", "0.2.0", "guccho:0.2.0"},
-      {"the spec names another version", "0.2.1", "", "0.2.0", "guccho:0.2.0", "0.2.1", "host:5000/guccho:0.2.1"},
-      {"the spec names the same version", "0.2.0", "", "0.2.0", "guccho:0.2.0", "0.2.0", "guccho:0.2.0"},
-      {"the spec names an image", "", "mine:1", "0.2.0", "guccho:0.2.0", "0.2.0", "guccho:0.2.0"},
-      {"and there was none", "", "mine:1", "0.2.0", "", "0.2.0", "host:5000/guccho:0.2.0"},
-      {"nodes without one keep none", "", "", "0.2.0", "", "0.2.0", ""},
-      {"the spec names both", "0.2.1", "mine:1", "", "", "0.2.1", "host:5000/guccho:0.2.1"},
+      {"a new cluster gets the operator's own", "", "", "", "", "0.7.0", "host:5000/guccho:0.7.0"},
+      {"a newer operator changes nothing", "", "", "0.6.0", "guccho:0.6.0", "0.6.0", "guccho:0.6.0"},
+      {"the spec names another version", "0.6.1", "", "0.6.0", "guccho:0.6.0", "0.6.1", "host:5000/guccho:0.6.1"},
+      {"the spec names the same version", "0.6.0", "", "0.6.0", "guccho:0.6.0", "0.6.0", "guccho:0.6.0"},
+      {"the spec names an image", "", "mine:1", "0.6.0", "guccho:0.6.0", "0.6.0", "guccho:0.6.0"},
+      {"and there was none", "", "mine:1", "0.6.0", "", "0.6.0", "host:5000/guccho:0.6.0"},
+      {"nodes without one keep none", "", "", "0.6.0", "", "0.6.0", ""},
+      {"the spec names both", "0.6.1", "mine:1", "", "", "0.6.1", "host:5000/guccho:0.6.1"},
   };
   for (const Case& c : cases) {
     RedisCluster cluster;
@@ -40,16 +40,16 @@ TEST(Release, IsResolvedOnceAndChangedByTheSpecAlone) {
 TEST(Release, OfAClusterOfTheFirstReleaseIsTheFirst) {
   RedisCluster cluster;
   cluster.status.observed_generation = 1;
-  resolve_release(cluster, {.version = "0.3.0", .image = ""});
+  resolve_release(cluster, {.version = "0.7.0", .image = ""});
   EXPECT_EQ(cluster.status.version, "0.1.0");
   EXPECT_EQ(cluster.status.image, "");
 }
 
 TEST(Release, ADigestIsOfOneVersion) {
   RedisCluster cluster;
-  cluster.spec.version = "0.2.0";
-  resolve_release(cluster, {.version = "0.3.0", .image = "host/guccho@sha256:00"});
-  EXPECT_EQ(cluster.status.image, "host/guccho:0.2.0");
+  cluster.spec.version = "0.6.0";
+  resolve_release(cluster, {.version = "0.7.0", .image = "host/guccho@sha256:00"});
+  EXPECT_EQ(cluster.status.image, "host/guccho:0.6.0");
 }
 
 }  // namespace

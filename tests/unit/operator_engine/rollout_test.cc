@@ -38,7 +38,7 @@ TEST(Rollout, ReachesEveryNodeOnceAndKeepsEveryKey) {
   for (const auto& [primaries, replicas] : {std::pair{3, 1}, std::pair{1, 1}, std::pair{2, 2}}) {
     auto d = with_keys(cluster_of(primaries, replicas));
     const int before = restarts(d->world);
-    d->world.resource().spec.config["hz"] = "20";
+    d->world.resource().spec.config["tcp-backlog"] = "20";
     ASSERT_NO_FATAL_FAILURE(roll(*d));
     EXPECT_EQ(restarts(d->world) - before, primaries * (1 + replicas)) << d->story();
     for (const SimNode* node : d->world.nodes().all()) EXPECT_EQ(node->keys(), 7u) << node->place.str();
@@ -49,35 +49,26 @@ TEST(Rollout, ReachesEveryNodeOnceAndKeepsEveryKey) {
 }
 
 TEST(Rollout, AnUpgradeOfTheOperatorRestartsNobody) {
-  // With the status that it left, and with one of the first release, which named no version.
-  for (const bool of_first_release : {false, true}) {
-    RedisCluster cluster = cluster_of(3, 1);
-    cluster.spec.version = of_first_release ? "0.1.0" : "";
-    auto d = with_keys(cluster);
-    const std::string version(of_first_release ? "0.1.0" : release_version());
-    EXPECT_EQ(d->status().version, version);
-    d->world.resource().spec.version.clear();
-    if (of_first_release) d->world.resource().status.version.clear();
-    EngineOptions newer = Driver::kOptions;
-    newer.release = {.version = "9.9.9", .image = "guccho:9.9.9"};
-    const int acts = d->world.acts();
-    d->reconciler = std::make_unique<Reconciler>(Parts{d->world, d->world, d->world, d->world, d->clock}, newer);
-    for (int i = 0; i < 50; ++i) d->last = d->round();
-    EXPECT_EQ(d->world.acts(), acts) << d->story();
-    EXPECT_EQ(d->status().version, version);
-    EXPECT_EQ(d->condition("RolloutPending"), ConditionStatus::kFalse);
-  }
+  auto d = with_keys(cluster_of(3, 1));
+  EngineOptions newer = Driver::kOptions;
+  newer.release = {.version = "9.9.9", .image = "guccho:9.9.9"};
+  const int acts = d->world.acts();
+  d->reconciler = std::make_unique<Reconciler>(Parts{d->world, d->world, d->world, d->world, d->clock}, newer);
+  for (int i = 0; i < 50; ++i) d->last = d->round();
+  EXPECT_EQ(d->world.acts(), acts) << d->story();
+  EXPECT_EQ(d->status().version, release_version());
+  EXPECT_EQ(d->condition("RolloutPending"), ConditionStatus::kFalse);
 }
 
 TEST(Rollout, ABadRevisionStopsAtTheFirstNodeAndTheNextOneHealsIt) {
   auto d = with_keys(cluster_of(3, 1));
-  d->world.resource().spec.config["hz"] = "bad";
+  d->world.resource().spec.config["tcp-backlog"] = "bad";
   d->world.bad_revisions.insert(revision_of(d->world.resource()));
   for (int i = 0; i < 300; ++i) d->last = d->round();
   EXPECT_EQ(d->world.nodes().all().size(), 5u) << d->story();
   EXPECT_EQ(d->condition("Ready"), ConditionStatus::kTrue);
   EXPECT_EQ(d->condition("RolloutPending"), ConditionStatus::kTrue);
-  d->world.resource().spec.config["hz"] = "20";
+  d->world.resource().spec.config["tcp-backlog"] = "20";
   for (int i = 0; i < 3000 && !(d->settled() && d->condition("RolloutPending") == ConditionStatus::kFalse); ++i) {
     d->last = d->round();
   }
@@ -123,7 +114,7 @@ RolloutCourse roll_in_batches(Driver& d, bool changes_operator = false) {
 TEST(Rollout, AQuarterOfTheShardsRestartAtOnce) {
   for (const auto& [primaries, at_once] : {std::pair{7, 1}, std::pair{12, 3}}) {
     auto d = with_keys(cluster_of(primaries, 1));
-    d->world.resource().spec.config["hz"] = "20";
+    d->world.resource().spec.config["tcp-backlog"] = "20";
     EXPECT_EQ(roll_in_batches(*d).most_shards, at_once);
     EXPECT_EQ(restarts(d->world), 2 * primaries);
   }
@@ -132,7 +123,7 @@ TEST(Rollout, AQuarterOfTheShardsRestartAtOnce) {
 TEST(Rollout, BatchesKeepTheirLimitThroughLostCallsAndNewOperators) {
   auto d = with_keys(cluster_of(6, 2));
   d->world.resource().spec.max_parallel_restarts = 3;
-  d->world.resource().spec.config["hz"] = "20";
+  d->world.resource().spec.config["tcp-backlog"] = "20";
   d->world.faults.lose_every = 11;
   d->world.faults.drop_every = 17;
   EXPECT_EQ(roll_in_batches(*d, /*changes_operator=*/true).most_shards, 3);
@@ -141,11 +132,11 @@ TEST(Rollout, BatchesKeepTheirLimitThroughLostCallsAndNewOperators) {
 TEST(Rollout, ABadRevisionReachesNoBatch) {
   auto d = with_keys(cluster_of(4, 1));
   d->world.resource().spec.max_parallel_restarts = 4;
-  d->world.resource().spec.config["hz"] = "bad";
+  d->world.resource().spec.config["tcp-backlog"] = "bad";
   d->world.bad_revisions.insert(revision_of(d->world.resource()));
   for (int i = 0; i < 100; ++i) d->last = d->round();
   EXPECT_EQ(d->world.nodes().all().size(), 7U) << d->story();
-  d->world.resource().spec.config["hz"] = "20";
+  d->world.resource().spec.config["tcp-backlog"] = "20";
   EXPECT_EQ(roll_in_batches(*d).most_shards, 3);
 }
 

@@ -127,7 +127,7 @@ TEST(Rotation, FromAnIssuedCertificateToAGivenOne) {
 }
 
 TEST(Rotation, FromPlainTextToTlsEverywhere) {
-  kill_after_each_act({.prepare = [](LiveDriver& d) { d.world.sources.closes_bus = false; },
+  kill_after_each_act({.prepare = [](LiveDriver& d) { d.world.sources.node_tls = NodeTls::kNone; },
                        .ask =
                            [](LiveDriver& d) {
                              d.world.sources.tls.emplace();

@@ -1,4 +1,6 @@
 // Live settings on the fake world: what reaches the nodes, what is refused, and what the status says.
+#include <nlohmann/json.hpp>
+
 #include "tests/unit/operator_engine/live_driver.h"
 
 namespace guccho::ops {
@@ -18,6 +20,33 @@ TEST(Settings, ANewClusterNeverRunsWithLess) {
   EXPECT_EQ(d.status().live->node_tls, NodeTls::kAll);
   EXPECT_EQ(d.status().live->client_tls, "Required");
   EXPECT_EQ(d.status().live->certificate_serial, serial_of(d.world.sources.tls->pair.certificate));
+}
+
+TEST(Settings, AClusterKeepsTheTlsBetweenNodesThatItBeganWith) {
+  for (const NodeTls first : {NodeTls::kNone, NodeTls::kBus, NodeTls::kAll}) {
+    LiveDriver d;
+    d.world.sources.node_tls = first;
+    ASSERT_TRUE(d.settle()) << d.story();
+    EXPECT_EQ(d.count("set_settings"), 0) << "the nodes started with it";
+    // The operator's default changes, and then the record is lost.
+    d.world.sources.node_tls = first == NodeTls::kAll ? NodeTls::kNone : NodeTls::kAll;
+    for (const bool loses_record : {false, true}) {
+      if (loses_record) d.world.stored.reset();
+      ASSERT_TRUE(d.finish()) << d.story();
+      EXPECT_EQ(d.world.stored->default_node_tls, first);
+      EXPECT_EQ(d.status().live->node_tls, first);
+      EXPECT_EQ(d.status().live->client_tls, "None");
+    }
+  }
+}
+
+TEST(Settings, TheOperatorOfTheLastReleaseReadsAllAsBus) {
+  LiveDriver d;
+  ASSERT_TRUE(d.settle());
+  nlohmann::json memory = nlohmann::json::parse(print_memory(*d.world.stored));
+  ASSERT_EQ(memory.erase("encryptsLinks"), 1U);
+  const auto record = parse_record(config::print_live_settings(d.world.stored->live), memory.dump());
+  EXPECT_EQ(record.value().default_node_tls, NodeTls::kBus);
 }
 
 TEST(Settings, OnlySomeDirectivesRestartNodes) {
@@ -55,7 +84,7 @@ TEST(Settings, ADirectiveReachesOnlyOneReplicaUntilThatServes) {
   ASSERT_TRUE(d.settle());
   const auto with_directive = [&d] {
     std::vector<SimNode*> nodes = d.world.nodes().all();
-    std::erase_if(nodes, [](const SimNode* node) { return !node->live->directives.contains("hz"); });
+    std::erase_if(nodes, [](const SimNode* node) { return !node->live.directives.contains("hz"); });
     return nodes;
   };
   d.change([](RedisCluster& c) { c.spec.config["hz"] = "20"; });
@@ -77,7 +106,7 @@ TEST(Settings, DurabilityIsSwitchedWithoutARestart) {
   LiveDriver d;
   ASSERT_TRUE(d.settle());
   for (const bool on : {true, false}) {
-    d.change([on](RedisCluster& c) { c.spec.acknowledge_replica = on; });
+    d.change([on](RedisCluster& c) { c.spec.acknowledge = on ? Acknowledge::kPrimary : Acknowledge::kAuto; });
     ASSERT_TRUE(d.settle()) << d.story();
     for (const config::LiveSettings& node : d.of_nodes()) EXPECT_EQ(node.directives.contains("acknowledge"), on);
   }
@@ -88,10 +117,10 @@ TEST(Settings, OnlyANewClusterServesItsOtherShardsByDefault) {
   const std::string name = "cluster-require-full-coverage";
   LiveDriver upgraded;
   ASSERT_TRUE(upgraded.settle());
-  upgraded.change([](RedisCluster& c) { c.spec.version = "0.3.0"; });
-  ASSERT_TRUE(upgraded.settle());
+  upgraded.world.stored->isolates_shards = false;
+  ASSERT_TRUE(upgraded.finish());
   EXPECT_FALSE(upgraded.of_nodes().front().directives.contains(name));
-  LiveDriver d([](RedisClusterSpec& spec) { spec.version = "0.3.0"; });
+  LiveDriver d;
   ASSERT_TRUE(d.settle());
   EXPECT_EQ(d.of_nodes().front().directives.at(name), "no");
   d.change([&](RedisCluster& c) { c.spec.config[name] = "yes"; });
@@ -104,33 +133,21 @@ long acknowledging(LiveDriver& d) {
   return std::ranges::count_if(d.of_nodes(), [](const auto& node) { return node.directives.contains("acknowledge"); });
 }
 
-TEST(Settings, DurabilityWaitsForTheThirdNode) {
+TEST(Settings, TwoNodesTakeAcknowledgeReplica) {
   LiveDriver d([](RedisClusterSpec& spec) { spec.replicas_per_primary = 1; });
   ASSERT_TRUE(d.settle());
-  d.change([](RedisCluster& c) { c.spec.acknowledge_replica = true; });
-  d.rounds(5);
-  EXPECT_EQ(acknowledging(d), 0);
-  EXPECT_THAT(d.message_of("Progressing"), HasSubstr("acknowledge replica is not on yet"));
-  d.change([](RedisCluster& c) { c.spec.replicas_per_primary = 2; });
+  d.change([](RedisCluster& c) { c.spec.acknowledge = Acknowledge::kReplica; });
   ASSERT_TRUE(d.settle()) << d.story();
-  EXPECT_EQ(acknowledging(d), 3);
+  EXPECT_EQ(acknowledging(d), 2);
 }
 
-TEST(Settings, DurabilityNeverMeetsAnEarlierRelease) {
-  LiveDriver d([](RedisClusterSpec& spec) { spec.version = "0.1.0"; });
-  ASSERT_TRUE(d.settle());
-  d.world.after_act = [&d] {
-    const auto is_old = [](const SimNode* node) { return !node->live; };
-    EXPECT_FALSE(acknowledging(d) != 0 && std::ranges::any_of(d.world.nodes().all(), is_old));
-  };
-  for (const bool on : {true, false}) {
-    d.change([on](RedisCluster& c) {
-      c.spec.version = on ? "0.2.0" : "0.1.0";
-      c.spec.acknowledge_replica = on;
-    });
-    ASSERT_TRUE(d.settle()) << d.story();
-    EXPECT_EQ(acknowledging(d), on ? 3 : 0);
-  }
+TEST(Settings, TheAofIsSyncedByMachinesUnlessTheSpecSaysOtherwise) {
+  LiveDriver d([](RedisClusterSpec& spec) { spec.persistence.mode = PersistenceMode::kLog; });
+  ASSERT_TRUE(d.settle()) << d.story();
+  for (const config::LiveSettings& node : d.of_nodes()) EXPECT_EQ(node.directives.at("appendfsync"), "auto");
+  d.change([](RedisCluster& c) { c.spec.config["appendfsync"] = "everysec"; });
+  ASSERT_TRUE(d.settle()) << d.story();
+  for (const config::LiveSettings& node : d.of_nodes()) EXPECT_EQ(node.directives.at("appendfsync"), "everysec");
 }
 
 TEST(Settings, ARefusalStopsAtThatNode) {
@@ -179,22 +196,6 @@ TEST(Settings, AClusterThatOnlySeemsClosedSaysSo) {
   ASSERT_TRUE(d.finish()) << d.story();
   EXPECT_EQ(d.nodes_that_accept(""), 0U);
   EXPECT_EQ(d.message_of("PasswordNotRequired"), "");
-}
-
-TEST(Settings, AnOldClusterChangesItsPasswordAndClosesItsBusAfterItsRollout) {
-  LiveDriver d([](RedisClusterSpec& spec) { spec.version = "0.1.0"; });
-  ASSERT_TRUE(d.settle());
-  EXPECT_FALSE(d.world.stored);
-  d.give_password("second");
-  d.change([](RedisCluster& c) {
-    c.spec.version = "0.2.0";
-    c.spec.node_tls = NodeTls::kBus;
-  });
-  ASSERT_TRUE(d.finish()) << d.story();
-  EXPECT_EQ(d.count("restart"), 3);
-  EXPECT_EQ(d.status().live->node_tls, NodeTls::kBus);
-  EXPECT_EQ(d.nodes_that_accept("first"), 0U);
-  EXPECT_FALSE(d.world.stored->closes_bus) << "its owner must ask for that";
 }
 
 TEST(Settings, AFlawedCertificateIsNamedAndTheOldOneStays) {

@@ -35,7 +35,6 @@ class LiveScene : public Scene {
                               .sources = sources,
                               .now = wall_now(),
                               .agreed = true,
-                              .all_live = true,
                               .judge = [](const config::LiveSettings&) { return Judgement{Judgement::Kind::kTaken}; }};
     if (stored) advanced = advance(*stored, situation).value();
     const auto next = stored ? advanced.record : first_record(situation, true).value().record;
@@ -43,12 +42,23 @@ class LiveScene : public Scene {
   }
 };
 
+TEST(Access, TheNodesOfANewClusterUseTlsAndItsClientsNeedNone) {
+  LiveScene scene;
+  ASSERT_TRUE(scene.settles_to([&] { return scene.ensure().ok(); }));
+  const SettingsRecord record = scene.backend().stored_settings(scene.cluster, {1}, kLong).value().value();
+  EXPECT_EQ(record.live.bus, config::BusTls::kRequired);
+  EXPECT_TRUE(record.live.links_tls);
+  EXPECT_FALSE(record.live.refuses_plaintext);
+  EXPECT_THAT(uri_of(record, kDefaultLogin, "shop", 6380), testing::StartsWith("redis://"));
+}
+
 TEST(Access, PodsGetNoKeyOfAnAuthorityAndNoAdminRights) {
   LiveScene scene;
   ASSERT_TRUE(scene.settles_to([&] { return scene.ensure().ok(); }));
   const json secret = scene.get(kube::kSecrets, "shop-live-settings");
   const json volumes = scene.shard()["spec"]["template"]["spec"]["volumes"];
-  const json& items = volumes.back().at("secret").at("items");
+  const auto is_live = [](const json& volume) { return volume.at("name") == "live"; };
+  const json& items = std::find_if(volumes.begin(), volumes.end(), is_live)->at("secret").at("items");
   const SettingsRecord record = *scene.backend().stored_settings(scene.cluster, {1}, kLong).value();
   const std::string part_of_key = record.node_authority.key.substr(80, 10);
   EXPECT_THAT(*value_in(secret, "operator.json"), HasSubstr(part_of_key));

@@ -51,10 +51,41 @@ TEST(KubernetesBackend, AnIdleClusterCausesNoCall) {
   EXPECT_TRUE(scene.becomes_idle());
 
   scene.put_password("mine", "second");
-  EXPECT_TRUE(scene.comes_to_trouble("PasswordChangePending"));
   EXPECT_TRUE(scene.becomes_idle());
   scene.api.remove(kube::kSecrets, {"web", "mine"});
   EXPECT_TRUE(scene.comes_to_trouble("SecretMissing"));
+}
+
+TEST(KubernetesBackend, SeesPodsAndTemplatesOfAnOldRelease) {
+  Scene scene;
+  scene.form();
+  EXPECT_TRUE(scene.look().old_pods.empty());
+  EXPECT_FALSE(scene.look().has_old_template);
+  json pod = scene.shard()["spec"]["template"];
+  std::erase_if(pod["spec"]["volumes"].get_ref<json::array_t&>(),
+                [](const json& each) { return each["name"] == "site"; });
+  scene.edit(kube::kStatefulSets, "shop-0", json{{"spec", {{"template", pod}}}});
+  scene.make_pod(1);
+  EXPECT_TRUE(kube::becomes_true([&] {
+    const World world = scene.look();
+    return world.has_old_template && world.old_pods == std::set{InstanceId{0, 1}};
+  }));
+}
+
+TEST(KubernetesBackend, RestoresOwnersWithoutAnyOtherUpkeep) {
+  Scene scene;
+  scene.cluster.spec.deletion_protection = true;
+  scene.form();
+  ASSERT_FALSE(scene.shard()["metadata"].contains("ownerReferences"));
+  scene.cluster.spec.deletion_protection = false;
+  scene.cluster.status.ownerless = true;
+  scene.api.remove(kube::kServices, {"web", "shop"});
+  EXPECT_TRUE(kube::becomes_true([&] {
+    (void)scene.backend().restore_owners(scene.cluster, kLong);
+    return !scene.look().lacks_owners;
+  }));
+  EXPECT_TRUE(scene.shard()["metadata"].contains("ownerReferences"));
+  EXPECT_FALSE(scene.exists(kube::kServices, "shop"));
 }
 
 TEST(KubernetesBackend, PutsServicesAndBudgetsBack) {

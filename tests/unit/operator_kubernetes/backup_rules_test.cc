@@ -69,7 +69,7 @@ TEST(BackupRules, AnObjectGoesWhenItsFilesHaveGone) {
   series[0]["status"]["removedIDs"] = json::array({"c-11111111"});
   EXPECT_EQ(obsolete_names(series), "c");
   series[0]["status"].erase("removedIDs");
-  EXPECT_EQ(obsolete_names(series), "dcba") << "0.2.0 reports nothing";
+  EXPECT_EQ(obsolete_names(series), "dcba") << "a stored status may name no removed backups";
   series[0]["status"]["heldIDs"] = json::array({"d-11111111"});
   series[2]["status"]["held"] = true;
   series[3]["spec"]["deletionPolicy"] = "Delete";

@@ -111,7 +111,7 @@ TEST(Copies, KeepOnlyTheNeededParts) {
   scene.woken_before("a");
   pod["metadata"].erase("managedFields");
   pod["spec"].erase("affinity");
-  pod["spec"]["volumes"].erase(1);
+  pod["spec"]["volumes"][1].erase("secret");
   pod["spec"]["containers"][0].erase("env");
   pod.update({{"apiVersion", "v1"}, {"kind", "Pod"}});
   EXPECT_EQ(scene.look("a").pods, std::vector<json>(1, pod));

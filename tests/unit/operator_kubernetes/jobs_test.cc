@@ -12,8 +12,8 @@ using testing::IsSupersetOf;
 class Jobs : public testing::Test {
  protected:
   Jobs() {
-    cluster_.status.version = "0.2.0";
-    cluster_.status.image = "host:5000/guccho:0.2.0";
+    cluster_.status.version = "0.5.0";
+    cluster_.status.image = "host:5000/guccho:0.5.0";
   }
   json backup() const { return backup_job(cluster_, store_, backup_, options_); }
   json pod() const { return backup()["spec"]["template"]; }
@@ -27,17 +27,17 @@ class Jobs : public testing::Test {
   json backup_ = json::parse(R"({"metadata": {"name": "a", "uid": "1"}, "spec": {"series": "daily", "keep": 2}})");
 };
 
-TEST_F(Jobs, OldNodesGetTheOperatorsProgram) {
+TEST_F(Jobs, ABackupRunsTheNodesImageAndNamesTheLastLoss) {
   const json before = backup();
   cluster_.status.transfers.last_loss = UnixMillis();
-  EXPECT_EQ(pod()["spec"]["containers"][0]["image"], options_.image);
+  EXPECT_EQ(pod()["spec"]["containers"][0]["image"], cluster_.status.image);
   EXPECT_THAT(flags_of(backup()),
               IsSupersetOf({"--cluster-id=u", "--loss=1970-01-01T000000.000Z", "--wait-for-connection"}));
   EXPECT_TRUE(misses_last_loss(before, backup()));
 }
 
 TEST_F(Jobs, TheProvenSettingsGiveTheSameJobAsBeforeAChange) {
-  cluster_.status.proven_image = "guccho:0.3.0";
+  cluster_.status.proven_image = "guccho:0.5.1";
   cluster_.spec.image_pull_secrets = {"old"};
   cluster_.spec.pod_template = R"({"spec": {"nodeSelector": {"pool": "a"}, "priorityClassName": "nodes"}})";
   const json before = backup();
@@ -52,22 +52,11 @@ TEST_F(Jobs, TheProvenSettingsGiveTheSameJobAsBeforeAChange) {
   EXPECT_EQ(backup(), before);
 }
 
-TEST_F(Jobs, AnOldImageOfAnotherRepositoryGetsOnlyItsOwnFlags) {
-  cluster_.spec.image = "mirror/guccho:ours";
-  cluster_.status.transfers.last_loss = UnixMillis();
-  EXPECT_EQ(job_image(cluster_, options_).name, cluster_.spec.image);
-  EXPECT_THAT(flags_of(backup()),
-              testing::Each(testing::ContainsRegex("^(backup|--json|--(result-file|from|to|id|series|keep)=)")));
-  EXPECT_THAT(flags_of(backup()), Contains("--series=daily-1970-01-01T000000.000Z"));
-  EXPECT_THAT(flags_of(lookup_job(cluster_, store_, backup_, options_)), Contains("verify"));
-  cluster_.spec.transfers.jobs = R"({"image": "mirror/guccho:new"})";
-  EXPECT_FALSE(job_image(cluster_, options_).is_old);
-}
-
 TEST_F(Jobs, AnImageThatNoNodeHasServedWithIsNotUsed) {
   cluster_.spec.image = "mirror/guccho:misspelt";
-  cluster_.status.proven_image = "mirror/guccho:0.3.0";
-  EXPECT_EQ(job_image(cluster_, options_).name, "mirror/guccho:0.3.0");
+  cluster_.status.proven_image = "mirror/guccho:0.5.1";
+  EXPECT_EQ(job_image(cluster_, options_), "mirror/guccho:0.5.1");
+  EXPECT_EQ(job_image({}, options_), options_.image) << "the cluster is gone";
 }
 
 TEST_F(Jobs, FieldsBecomeFlags) {

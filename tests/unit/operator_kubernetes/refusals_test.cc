@@ -119,18 +119,12 @@ TEST(Refusals, AConfigurationIsJudgedForTheReleaseOfItsNodes) {
     const auto found = config_problem(cluster);
     return !found ? "" : found->certain ? found->message : "perhaps";
   };
-  EXPECT_EQ(problem("0.2.0", "", "memory-limit", "1gb"), "");
-  EXPECT_THAT(problem("0.1.0", "", "memory-limit", "1gb"), HasSubstr("raise spec.version"));
-  EXPECT_THAT(problem("", "mirror:5000/guccho:0.1.0", "memory-limit", "1gb"), HasSubstr("raise spec.version"));
-  EXPECT_THAT(problem("0.1.0", "", "maxmemory", "5 gb"), HasSubstr("spec.config.maxmemory: wrong number"));
-  EXPECT_THAT(problem("0.2.0", "", "router-tls", "yes"), HasSubstr("spec.config: router-tls needs"));
+  EXPECT_EQ(problem("0.5.0", "", "memory-limit", "1gb"), "");
+  EXPECT_EQ(problem("", "mirror:5000/guccho:0.1.0", "memory-limit", "1gb"), "") << "the tag is the user's own";
+  EXPECT_THAT(problem("0.5.0", "", "databases", "5 gb"), HasSubstr("spec.config.databases: wrong number"));
+  EXPECT_THAT(problem("0.5.0", "", "router-tls", "yes"), HasSubstr("spec.config: router-tls needs"));
   EXPECT_THAT(problem("", "guccho:main", "of-tomorrow", "1"), HasSubstr("name its release in spec.version"));
   EXPECT_EQ(problem("99.0.0", "", "of-tomorrow", "1"), "perhaps");
-  EXPECT_THAT(problem("0.1.0", "", "router-retry-writes", "no"), HasSubstr("raise spec.version"));
-  EXPECT_THAT(problem("0.2.0", "", "cluster-voters", "classic"), HasSubstr("nodes before 0.3.0 lack it"));
-  EXPECT_THAT(problem("0.2.0", "", "cluster-announce-machine", "a"), HasSubstr("nodes before 0.3.0 lack it"));
-  cluster.spec = {.version = "0.1.0", .acknowledge_replica = true};
-  EXPECT_THAT(config_problem(cluster).value().message, HasSubstr("spec.durability: nodes before 0.2.0 lack it"));
 }
 
 TEST(Refusals, ANewerNodeJudgesItsConfigurationItself) {

@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "operator/model/parse.h"
+#include "operator/settings/record.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
@@ -19,7 +20,8 @@ RedisCluster cluster_of(const std::string& spec) {
       "uid: 1b2f}\nspec: " +
       spec);
   EXPECT_TRUE(cluster) << cluster.error().text;
-  cluster->status.image = "guccho:0.1.0";
+  cluster->status.version = "0.5.0";
+  cluster->status.image = "guccho:0.5.0";
   return std::move(*cluster);
 }
 
@@ -77,15 +79,11 @@ TEST(Rendering, TheMemoryLimitIsThatOfTheNodesContainer) {
   EXPECT_EQ(memory_limit_of(cluster_of("{primaries: 1}").spec), 0u);
 }
 
-TEST(Rendering, OnlyNewPodsLingerAsLongAsTheUserSays) {
-  for (const auto& [version, linger, grace] : {std::tuple("0.2.0", "5", 30), std::tuple("0.3.0", "40", 55)}) {
-    RedisCluster cluster = cluster_of("{primaries: 1, config: {shutdown-linger: 40}}");
-    cluster.status.version = version;
-    const std::string text = config_secret(cluster, "r1")["stringData"]["node.conf"];
-    EXPECT_TRUE(
-        text.substr(text.rfind("shutdown-linger")).starts_with(std::string("shutdown-linger ") + linger + "\n"));
-    EXPECT_EQ(stateful_set(cluster, 0, 1, "r1")["spec"]["template"]["spec"]["terminationGracePeriodSeconds"], grace);
-  }
+TEST(Rendering, PodsLingerAsLongAsTheUserSays) {
+  const RedisCluster cluster = cluster_of("{primaries: 1, config: {shutdown-linger: 40}}");
+  const std::string text = config_secret(cluster, "r1")["stringData"]["node.conf"];
+  EXPECT_TRUE(text.substr(text.rfind("shutdown-linger")).starts_with("shutdown-linger 40\n"));
+  EXPECT_EQ(stateful_set(cluster, 0, 1, "r1")["spec"]["template"]["spec"]["terminationGracePeriodSeconds"], 55);
 }
 
 TEST(Rendering, OverriddenDirectivesAreNamed) {
@@ -100,6 +98,11 @@ TEST(Rendering, APasswordIsInNoOtherObject) {
   for (const json& object : {config_secret(cluster, "r1"), stateful_set(cluster, 0, 2, "r1"), service(cluster)}) {
     EXPECT_EQ(object.dump().find("requirepass"), std::string::npos);
   }
+}
+
+TEST(Uri, EscapesAllButTheUnreservedCharacters) {
+  EXPECT_EQ(escaped_for_uri(std::string_view("aZ9-._~ +/:@%\0\xff", 15)), "aZ9-._~%20%2B%2F%3A%40%25%00%FF");
+  EXPECT_EQ(escaped_for_uri(std::string_view("more").substr(0, 0)), "");
 }
 
 }  // namespace

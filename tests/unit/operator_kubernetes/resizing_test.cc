@@ -16,7 +16,7 @@ class PodResize : public testing::Test {
  protected:
   PodResize() {
     source.key = {"web", "shop"};
-    source.status.version = "0.3.0";
+    source.status.version = "0.5.0";
     source.spec.resources = {.requests = {"100m", ""}, .limits = {"", "256Mi"}};
     cluster = source;
     pod = stateful_set(source, 0, 2, revision_of(source))["spec"]["template"];

@@ -32,7 +32,7 @@ class Scene {
   RedisCluster cluster = *parse_resource(
       R"({"apiVersion": "guccho.io/v1", "kind": "RedisCluster", "spec": {"primaries": 1},
           "metadata": {"name": "shop", "namespace": "web", "uid": "uid-of-shop"},
-          "status": {"version": "0.2.0", "image": "guccho:1"}})");
+          "status": {"version": "0.5.0", "image": "guccho:1"}})");
 
   Scene() {
     store_resource();

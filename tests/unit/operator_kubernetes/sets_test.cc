@@ -61,14 +61,14 @@ TEST(StatefulSets, APodOfAnEditedTemplateIsBehindOnlyIfItCannotStart) {
 TEST(StatefulSets, OrphansAreAdoptedWithTheirRelease) {
   for (const bool names_source : {true, false}) {
     Scene scene;
-    scene.cluster.status.version = names_source ? "0.1.7" : "0.1.0";
+    scene.cluster.status.version = names_source ? "0.5.7" : "0.1.0";
     scene.form();
     ASSERT_TRUE(scene.becomes_idle());
     const std::string revision = revision_of(scene.cluster);
     const json password = scene.data_of("shop-app");
     orphan_all(scene);
     if (!names_source) scene.edit(kube::kSecrets, scene.configuration(), R"({"metadata": {"annotations": null}})");
-    scene.cluster.status = {.version = "0.2.0", .image = "guccho:2", .spread = true};
+    scene.cluster.status = {.version = "0.6.0", .image = "guccho:2", .spread = true};
     scene.store_resource();
     scene.start_operator();
     ASSERT_TRUE(scene.comes_to([&] {

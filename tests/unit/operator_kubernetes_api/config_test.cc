@@ -68,7 +68,7 @@ TEST_F(Files, OfAPod) {
 TEST_F(Files, OfAPersonWithDataOrFiles) {
   write("key.pem", "KEY");
   const std::string path = kubeconfig("server: 'https://kube:6443', certificate-authority-data: Q0VSVElGSUNBVEUK",
-                                      "client-certificate-data: Q0VSVA==, client-key: key.pem, token: t0ken");
+                                      "client-certificate-data: Q0VS VA, client-key: key.pem, token: t0ken");
   const auto config = config_from_file(path);
   ASSERT_TRUE(config) << config.error().text;
   EXPECT_EQ(config->server, "https://kube:6443");
@@ -79,6 +79,17 @@ TEST_F(Files, OfAPersonWithDataOrFiles) {
   EXPECT_EQ(config->namespace_name, "shop");
   EXPECT_EQ(config_from_file(path, "broken").error().text, path + ": clusters: there is none with the name 'none'");
   EXPECT_EQ(config_from_file(path, "other").error().text, path + ": contexts: there is none with the name 'other'");
+}
+
+TEST_F(Files, MayHaveAByteOrderMarkButAreNotUtf16) {
+  write("key.pem", "\xEF\xBB\xBFKEY");
+  const auto config = config_from_file(
+      kubeconfig("server: 'https://kube:6443'", "client-certificate-data: Q0VSVA==, client-key: key.pem"));
+  ASSERT_TRUE(config) << config.error().text;
+  EXPECT_EQ(config->key, "KEY");
+  const std::string path = write("config", std::string("\xFF\xFE{\0}\0", 6));
+  EXPECT_EQ(config_from_file(path).error().text,
+            path + ": line 1: the file is in UTF-16 or has a zero byte: save it as UTF-8");
 }
 
 TEST_F(Files, SayWhatIsWrong) {

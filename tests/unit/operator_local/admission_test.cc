@@ -19,7 +19,7 @@ RedisClusterSpec good() {
   RedisClusterSpec spec;
   spec.primaries = 3;
   spec.replicas_per_primary = 1;
-  spec.version = "0.1.0";
+  spec.version = "0.5.0";
   spec.local.host = "127.0.0.1";
   return spec;
 }
@@ -149,6 +149,10 @@ TEST_F(StateDirTest, PasswordsAreReadBeforeAnythingIsDone) {
   ASSERT_TRUE(supervise::write_atomically(root_ + "/password", "open sesame\nsecond\n"));
   EXPECT_EQ(problem_of(spec), "");
   EXPECT_EQ(*password_of(spec.auth), "open sesame");
+  ASSERT_TRUE(supervise::write_atomically(root_ + "/password", "\xEF\xBB\xBFs\xE9same\r\n"));
+  EXPECT_EQ(*password_of(spec.auth), "s\xE9same");
+  ASSERT_TRUE(supervise::write_atomically(root_ + "/password", std::string("p\0w\0\n\0", 6)));
+  EXPECT_THAT(problem_of(spec), testing::HasSubstr("/password: line 1: the file is in UTF-16"));
 }
 
 }  // namespace

@@ -28,9 +28,10 @@ class LocalBackendTest : public StateDirTest {
     cluster_.key = {"default", "demo"};
     cluster_.spec.primaries = 1;
     cluster_.spec.replicas_per_primary = 1;
-    cluster_.spec.version = "0.1.0";
+    cluster_.spec.version = "0.5.0";
     cluster_.spec.local = {"127.0.0.1", kFirstPort, kFirstPort + 100};
     EXPECT_TRUE(apply(state(), cluster_));
+    EXPECT_TRUE(backend_->store_settings(cluster_, {}, call_).ok());
   }
   ~LocalBackendTest() override {
     EXPECT_TRUE(until([&] { return *backend_->stop_all(); }));
@@ -40,7 +41,12 @@ class LocalBackendTest : public StateDirTest {
   void come_back() {
     backend_ = std::make_unique<LocalBackend>(state(), STAND_IN_NODE, [this](const Event& e) { events_.push_back(e); });
   }
-  World observe() { return *backend_->observe(cluster_, call_); }
+  // As a round of the engine begins.
+  World observe() {
+    World world = *backend_->observe(cluster_, call_);
+    backend_->take_charge(cluster_, call_);
+    return world;
+  }
   Answer ensure(int size, const std::string& revision = "r1") {
     return backend_->ensure_shard(cluster_, 0, size, revision, call_);
   }
@@ -347,25 +353,25 @@ TEST_F(ChangedSpecTest, ReachesANodeThatIsRestartedByHand) {
   ASSERT_EQ(ensure_now(2), Answer::accepted());
   ASSERT_TRUE(runs(kFirst) && runs(kSecond));
   const std::string old = revision(kFirst);
-  change({{"hz", "20"}});
+  change({{"tcp-backlog", "20"}});
   const std::string wanted = revision_of(cluster_.spec);
   observe();
-  EXPECT_THAT(config_of(kFirst), testing::Not(HasSubstr("hz 20"))) << "it runs, and is left alone";
+  EXPECT_THAT(config_of(kFirst), testing::Not(HasSubstr("tcp-backlog 20"))) << "it runs, and is left alone";
   kill_and_wait(kFirst);
   EXPECT_EQ(revision(kFirst), wanted);
-  EXPECT_THAT(config_of(kFirst), HasSubstr("\nhz 20\n"));
+  EXPECT_THAT(config_of(kFirst), HasSubstr("\ntcp-backlog 20\n"));
   EXPECT_EQ(revision(kSecond), old) << "it was not restarted";
-  EXPECT_THAT(config_of(kSecond), testing::Not(HasSubstr("hz 20")));
+  EXPECT_THAT(config_of(kSecond), testing::Not(HasSubstr("tcp-backlog 20")));
 }
 
 TEST_F(ChangedSpecTest, ReachesAllAfterDownAndUp) {
   ASSERT_EQ(ensure_now(2), Answer::accepted());
   ASSERT_TRUE(runs(kFirst) && runs(kSecond));
-  change({{"hz", "20"}});
+  change({{"tcp-backlog", "20"}});
   down_and_up();
   for (const InstanceId id : {kFirst, kSecond}) {
     EXPECT_EQ(revision(id), revision_of(cluster_.spec));
-    EXPECT_THAT(config_of(id), HasSubstr("\nhz 20\n"));
+    EXPECT_THAT(config_of(id), HasSubstr("\ntcp-backlog 20\n"));
   }
 }
 
@@ -374,17 +380,17 @@ TEST_F(ChangedSpecTest, ANewcomerGetsWhatItsShardWasGiven) {
   ASSERT_TRUE(runs(kFirst));
   const std::string old = revision(kFirst);
   const std::string config = config_of(kFirst);
-  change({{"hz", "20"}});
+  change({{"tcp-backlog", "20"}});
   EXPECT_EQ(observe().revisions.at(0), old);
   ASSERT_EQ(ensure(2, old), Answer::accepted());
   ASSERT_TRUE(runs(kSecond));
   EXPECT_EQ(revision(kSecond), old);
-  EXPECT_THAT(config_of(kSecond), testing::Not(HasSubstr("hz 20")));
+  EXPECT_THAT(config_of(kSecond), testing::Not(HasSubstr("tcp-backlog 20")));
   EXPECT_THAT(config_of(kSecond), HasSubstr("\ndir " + state().data_path(kSecond) + "\n"));
   EXPECT_EQ(config_of(kFirst), config);
   ASSERT_EQ(ensure_now(2), Answer::accepted());
   EXPECT_EQ(observe().revisions.at(0), revision_of(cluster_));
-  EXPECT_THAT(config_of(kFirst), HasSubstr("hz 20"));
+  EXPECT_THAT(config_of(kFirst), HasSubstr("tcp-backlog 20"));
 }
 
 TEST_F(ChangedSpecTest, APausedClusterIsLeftAsItIs) {
@@ -392,7 +398,7 @@ TEST_F(ChangedSpecTest, APausedClusterIsLeftAsItIs) {
   ASSERT_TRUE(runs(kFirst));
   const std::string old = revision(kFirst);
   cluster_.spec.paused = true;
-  change({{"hz", "20"}});
+  change({{"tcp-backlog", "20"}});
   kill_and_wait(kFirst);
   EXPECT_EQ(revision(kFirst), old);
 }
@@ -418,73 +424,25 @@ TEST_F(ChangedSpecTest, OneThatNoNodeCanRunByTouchesNoFile) {
   EXPECT_TRUE(std::ranges::any_of(events_, [](const Event& e) { return e.reason == "SpecNotUsed"; }));
 }
 
-// Nodes with and without a password do not replicate from each other.
-TEST_F(ChangedSpecTest, AnotherPasswordWaitsUntilNoNodeRuns) {
-  ASSERT_EQ(ensure_now(1), Answer::accepted());
+TEST_F(LocalBackendTest, ALookAloneStartsNoSupervisor) {
+  ASSERT_EQ(ensure(1), Answer::accepted());
   ASSERT_TRUE(runs(kFirst));
-  ASSERT_TRUE(supervise::write_atomically(root_ + "/password", "open sesame\n"));
-  cluster_.spec.auth.password_file = root_ + "/password";
-  change({{"hz", "20"}});
-  const std::string wanted = revision_of(cluster_.spec);
-  ASSERT_EQ(ensure_now(2), Answer::accepted());
-  ASSERT_TRUE(runs(kSecond));
-  EXPECT_THAT(config_of(kSecond), HasSubstr("\nhz 20\n"));
-  EXPECT_THAT(config_of(kSecond), testing::Not(HasSubstr("requirepass"))) << "the primary has none";
-  EXPECT_EQ(revision(kSecond), wanted + "+former-password") << "not what is asked for";
-  kill_and_wait(kFirst);
-  EXPECT_THAT(config_of(kFirst), HasSubstr("\nhz 20\n"));
-  EXPECT_THAT(config_of(kFirst), testing::Not(HasSubstr("requirepass")));
-  EXPECT_EQ(revision(kFirst), wanted + "+former-password");
-
-  down_and_up();
-  for (const InstanceId id : {kFirst, kSecond}) {
-    EXPECT_THAT(config_of(id), HasSubstr("\nrequirepass \"open sesame\"\nmasterauth \"open sesame\"\n"));
-    EXPECT_EQ(revision(id), wanted);
-  }
-  // Another one in the same file, which no revision tells of.
-  ASSERT_TRUE(supervise::write_atomically(root_ + "/password", "another\n"));
-  ASSERT_EQ(ensure_now(3), Answer::accepted());
-  ASSERT_TRUE(runs({0, 2}));
-  EXPECT_THAT(config_of({0, 2}), HasSubstr("open sesame"));
-  down_and_up();
-  EXPECT_THAT(config_of(kFirst), HasSubstr("requirepass another"));
-}
-
-// Else every node would be restarted for nothing.
-TEST_F(ChangedSpecTest, ANodeThatLacksOnlyTheNewPasswordRunsTheRevisionAsFarAsItCan) {
-  ASSERT_EQ(ensure_now(1), Answer::accepted());
-  ASSERT_TRUE(runs(kFirst));
-  const std::string old = revision(kFirst);
-  ASSERT_TRUE(supervise::write_atomically(root_ + "/password", "open sesame\n"));
-  cluster_.spec.auth.password_file = root_ + "/password";
-  change({});
-  EXPECT_EQ(revision(kFirst), revision_of(cluster_) + "+former-password");
-  change({{"hz", "20"}});
-  EXPECT_EQ(revision(kFirst), old) << "a restart would give it another configuration";
-}
-
-TEST_F(ChangedSpecTest, ANodeIsNotStartedWithAnotherPasswordThanThoseThatRun) {
-  ASSERT_EQ(ensure_now(2), Answer::accepted());
-  ASSERT_TRUE(runs(kFirst) && runs(kSecond));
-  ASSERT_TRUE(supervise::write_atomically(root_ + "/password", "open sesame\n"));
-  cluster_.spec.auth.password_file = root_ + "/password";
-  change({});
-  // Only the first comes back: it has the new password, and the file is gone when it is the other's turn.
   ASSERT_TRUE(until([&] { return *backend_->stop_all(); }));
-  const std::string kept = state().place_path(kSecond);
-  std::filesystem::rename(kept, root_ + "/kept");
   come_back();
-  ASSERT_TRUE(backend_->resume_all());
-  ASSERT_TRUE(runs(kFirst));
-  std::filesystem::rename(root_ + "/kept", kept);
-  std::filesystem::remove(root_ + "/password");
-  EXPECT_TRUE(until([&] {
-    observe();
-    return std::ranges::any_of(events_, [](const Event& e) {
-      return e.reason == "NotStarted" && e.message.contains("another password than the nodes that run");
-    });
-  }));
-  EXPECT_TRUE(is_down(*state().facts(kSecond)));
+  ASSERT_TRUE(backend_->observe(cluster_, call_));
+  EXPECT_EQ(state().facts(kFirst)->desired->goal, supervise::Desired::Goal::kStop);
+  backend_->take_charge(cluster_, call_);
+  EXPECT_EQ(state().facts(kFirst)->desired->goal, supervise::Desired::Goal::kRun);
+  EXPECT_TRUE(runs(kFirst));
+}
+
+TEST_F(LocalBackendTest, OnlyAStoredResourceMayNameAnOldVersion) {
+  cluster_.spec.version = "0.4.0";
+  EXPECT_EQ(apply(state(), cluster_).error().text, "spec.version: 0.4.0 is too old: this operator runs 0.5.0 or later");
+  EXPECT_FALSE(apply(*StateDir::create(root_ + "/new"), cluster_));
+  ASSERT_TRUE(state().edit_resource([&](const std::optional<RedisCluster>&) -> Result<RedisCluster> { return cluster_; }));
+  ++cluster_.spec.primaries;
+  EXPECT_TRUE(apply(state(), cluster_));
 }
 
 TEST_F(LocalBackendTest, OtherFirstPortsMoveANodeAtItsNextStart) {

@@ -14,9 +14,10 @@ class LocalWorld final : public ContractWorld {
   LocalWorld() {
     cluster_.key = {"default", "contract"};
     cluster_.spec.primaries = 2;
-    cluster_.spec.version = "0.1.0";
+    cluster_.spec.version = "0.5.0";
     cluster_.spec.local = {"127.0.0.1", 20660, 20760};
     EXPECT_TRUE(local::apply(state_, cluster_));
+    EXPECT_TRUE(backend_.store_settings(cluster_, {}, {}).ok());
   }
   ~LocalWorld() override {
     EXPECT_TRUE(local::until([&] { return *backend_.stop_all(); }));

@@ -17,7 +17,7 @@ RedisCluster from_file(int primaries, std::string name = "demo") {
   RedisCluster cluster;
   cluster.key = {"default", std::move(name)};
   cluster.spec.primaries = primaries;
-  cluster.spec.version = "0.1.0";
+  cluster.spec.version = "0.5.0";
   cluster.spec.local.host = "127.0.0.1";
   return cluster;
 }

@@ -20,7 +20,7 @@ RedisCluster a_cluster() {
   cluster.generation = 3;
   cluster.spec.primaries = 3;
   cluster.spec.replicas_per_primary = 1;
-  cluster.spec.version = "0.1.0";
+  cluster.spec.version = "0.5.0";
   cluster.spec.local.host = "127.0.0.1";
   return cluster;
 }

@@ -60,7 +60,7 @@ spec:
   bootstrap:
     restore: {storeName: old, namespace: web, cluster: shop, backup: monday, ifMissing: StartEmpty, skipModules: true}
   jobs:
-    image: mirror/guccho:0.3.0
+    image: mirror/guccho:0.5.0
     resources: {requests: {cpu: 1}, limits: {memory: 2Gi}}
     podTemplate: {metadata: {labels: {egress: s3}, annotations: {mesh: none}}, spec: {priorityClassName: batch}}
   follow:
@@ -116,10 +116,10 @@ status:
   version: 0.1.6
   image: example/guccho:0.1.6
   spread: true
-  provenImage: guccho:0.3.0
+  provenImage: guccho:0.5.0
   ownerless: true
-  provenVersion: 0.3.0
-  provenJobs: '{"image":"guccho:0.3.0"}'
+  provenVersion: 0.5.0
+  provenJobs: '{"image":"guccho:0.5.0"}'
   moves:
     slotsLeft: 100
     slotsTotal: 3276

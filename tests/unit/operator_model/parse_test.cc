@@ -147,11 +147,15 @@ TEST(ParseManifest, TakesFilesAsEditorsSaveThem) {
     return out;
   };
   for (const std::string& text : {yaml, json, windows(yaml), windows(json)}) {
-    for (const std::string& saved : {text, "\xEF\xBB\xBF" + text, "\xFF\xFE" + utf16(text, false),
-                                     "\xFE\xFF" + utf16(text, true), utf16(text, false)}) {
+    for (const std::string& saved : {text, "\xEF\xBB\xBF" + text}) {
       const auto got = parse_manifest(saved);
       ASSERT_TRUE(got) << got.error().text;
       EXPECT_EQ(to_json(*got), json);
+    }
+    for (const std::string& saved : {"\xFF\xFE" + utf16(text, false), utf16(text, false), utf16(text, true)}) {
+      const auto got = parse_manifest(saved);
+      ASSERT_FALSE(got);
+      EXPECT_THAT(got.error().text, HasSubstr("save it as UTF-8"));
     }
   }
 }
@@ -224,12 +228,37 @@ TEST(Print, RefusesABrokenStatus) {
   EXPECT_FALSE(status_from_json("[]"));
 }
 
+TEST(Print, NamesTheFieldOfABrokenTime) {
+  const auto status = status_from_json(R"({"losses": [{"shard": 0, "reason": "R", "time": "2024-05-01T10:20:30Z"},
+                                                      {"shard": 1, "reason": "R", "time": "noon"}]})");
+  ASSERT_FALSE(status);
+  EXPECT_EQ(status.error().text, "status.losses[1].time: 'noon' is not a UTC time such as 2024-05-01T10:20:30Z");
+  const auto cluster =
+      parse_manifest(resource("{primaries: 1}") + "\nstatus: {moves: {slotsLeft: 1, slotsTotal: 2, began: noon}}");
+  ASSERT_FALSE(cluster);
+  EXPECT_THAT(cluster.error().text, HasSubstr(": status.moves.began: 'noon' is not"));
+}
+
+TEST(Print, MendsWhatAStatusLacksOrOverstates) {
+  const auto status = status_from_json(R"({"observedGeneration": -1, "lastChecked": "noon", "shards": 99999,
+      "volumes": {}, "forgottenNodes": ["x", "0123456789012345678901234567890123456789"],
+      "losses": [{"shard": 0, "reason": "R", "time": "2024-05-01T10:20:30Z"}]})");
+  ASSERT_TRUE(status) << status.error().text;
+  EXPECT_EQ(status->observed_generation, 0);
+  EXPECT_FALSE(status->checked);
+  EXPECT_EQ(status->shards, kSlotCount);
+  EXPECT_EQ(status->volumes->state, VolumeChange::State::kUnconfirmed);
+  EXPECT_EQ(status->forgotten_nodes.size(), 1u);
+  EXPECT_EQ(status->losses.at(0).noticed, *parse_time("2024-05-01T10:20:30Z"));
+}
+
 TEST(Print, Times) {
   EXPECT_EQ(time_text(UnixMillis(Millis(1714558830123))), "2024-05-01T10:20:30.123Z");
   EXPECT_EQ(*parse_time("2024-05-01T10:20:30.123Z"), UnixMillis(Millis(1714558830123)));
   EXPECT_EQ(*parse_time("2024-05-01T10:20:30Z"), UnixMillis(Millis(1714558830000)));
   for (const char* bad :
-       {"", "2024-05-01", "2024-02-30T10:20:30Z", "2024-05-01T10:20:30+01:00", "2024-05-01T25:20:30Z"}) {
+       {"", "2024-05-01", "2024-02-30T10:20:30Z", "2024-05-01T10:20:30+01:00", "2024-05-01T25:20:30Z",
+        "infinite-future", "99999999999-05-01T10:20:30Z"}) {
     EXPECT_FALSE(parse_time(bad)) << bad;
   }
 }

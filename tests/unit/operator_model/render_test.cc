@@ -9,7 +9,7 @@ namespace {
 RedisClusterSpec spec() {
   RedisClusterSpec s;
   s.primaries = 3;
-  s.version = "0.1.0";
+  s.version = "0.5.0";
   s.config = {{"hz", "10"}, {"cluster-node-timeout", "1000"}};
   return s;
 }

@@ -103,7 +103,8 @@ TEST(Released, StateDirectoriesOpen) {
       EXPECT_EQ(written.at("metadata"), resource.at("metadata"));
       for (const auto& [name, value] : resource.at("spec").items())
         EXPECT_EQ(written.at("spec").at(name), value) << name;
-      EXPECT_EQ(json::parse(status_to_json(*status)), json::parse(file_text(state.path() / "status.json")));
+      EXPECT_EQ(nlohmann::ordered_json::parse(status_to_json(*status)),
+                nlohmann::ordered_json::parse(file_text(state.path() / "status.json")));
       EXPECT_EQ(status->nodes.size(), static_cast<size_t>(cluster->spec.total()));
       ++seen;
     }
@@ -111,10 +112,10 @@ TEST(Released, StateDirectoriesOpen) {
   EXPECT_GE(seen, 1);
 }
 
-void expect_stored_resource_opens(const std::string& commit, const std::string& version) {
-  SCOPED_TRACE(version);
-  const std::string text =
-      file_text(GUCCHO_SOURCE_DIR "/tests/compat/released/" + commit + "/kubernetes/resource.json");
+void expect_stored_resource_opens(const std::string& commit, const std::string& version,
+                                  const std::string& file = "resource.json") {
+  SCOPED_TRACE(version + " " + file);
+  const std::string text = file_text(GUCCHO_SOURCE_DIR "/tests/compat/released/" + commit + "/kubernetes/" + file);
   const auto cluster = parse_resource(text);
   ASSERT_TRUE(cluster) << cluster.error().text;
   const json stored = json::parse(text);
@@ -133,6 +134,8 @@ TEST(Released, AResourceThatKubernetesStoredOpens) {
   expect_stored_resource_opens("0838aff", "0.2.0");
   expect_stored_resource_opens("15e9b1b", "0.3.0");
   expect_stored_resource_opens("3cb09ee9", "0.4.0");
+  expect_stored_resource_opens("0a889af4", "0.5.0");
+  expect_stored_resource_opens("0a889af4", "0.5.0", "hibernated.json");
 }
 
 }  // namespace

@@ -36,7 +36,7 @@ class FakeNode final : public wire::NodeAdmin::Service {
     asked = true;
     while (silent && !context->IsCancelled()) std::this_thread::sleep_for(std::chrono::milliseconds(2));
     *response = status;
-    if (groups_peers) admin::group_peers(*request, *response);
+    admin::group_peers(*request, *response);
     for (const wire::PeerGroup& group : response->peer_groups()) peers_sent += group.peers_size();
     return answer;
   }
@@ -59,7 +59,6 @@ class FakeNode final : public wire::NodeAdmin::Service {
     return answer;
   }
   wire::CancelMigrationRequest cancel;
-  std::atomic<bool> groups_peers = false;
   std::atomic<int> peers_sent = 0;
   std::atomic<bool> silent = false;
   std::atomic<bool> asked = false;
@@ -110,7 +109,7 @@ class GrpcNodeAdminTest : public testing::Test {
 
 TEST_F(GrpcNodeAdminTest, ReadsEveryPartOfAStatus) {
   auto& s = node_.status;
-  s.set_version("0.1.0");
+  s.set_version("0.5.0");
   s.set_incarnation("boot/1/2");
   s.set_role(wire::ROLE_REPLICA);
   s.set_primary_id(kOtherText);
@@ -126,7 +125,6 @@ TEST_F(GrpcNodeAdminTest, ReadsEveryPartOfAStatus) {
   s.set_in_sync(true);
   s.add_in_sync_replicas(kOtherText);
   s.set_data_generation(3);
-  s.set_data_base(2);
   s.set_awaiting_data(true);
   s.mutable_electorate()->set_version(2);
   s.mutable_electorate()->add_voter_ids(kIdText);
@@ -145,7 +143,7 @@ TEST_F(GrpcNodeAdminTest, ReadsEveryPartOfAStatus) {
   const auto read = ask();
   ASSERT_TRUE(read) << read.error().text;
   EXPECT_EQ(read->id, kId);
-  EXPECT_EQ(read->version, "0.1.0");
+  EXPECT_EQ(read->version, "0.5.0");
   EXPECT_EQ(read->process, "boot/1/2");
   EXPECT_EQ(read->role, Role::kReplica);
   EXPECT_EQ(read->primary, kOther);
@@ -161,7 +159,6 @@ TEST_F(GrpcNodeAdminTest, ReadsEveryPartOfAStatus) {
   EXPECT_TRUE(read->in_sync);
   EXPECT_THAT(read->in_sync_replicas, ElementsAre(kOther));
   EXPECT_EQ(read->generation, DataGeneration(3));
-  EXPECT_EQ(read->base, DataGeneration(2));
   EXPECT_TRUE(read->awaiting_data);
   EXPECT_EQ(read->electorate, (ElectorateView{2, {kId}, false}));
   EXPECT_EQ(read->fencing_term, 8u);
@@ -179,12 +176,10 @@ TEST_F(GrpcNodeAdminTest, ReadsEveryPartOfAStatus) {
 }
 
 TEST_F(GrpcNodeAdminTest, ReadsTheWaitOfAMigrationAndCancelsIt) {
-  node_.status.add_capabilities("cancel-migration");
   node_.status.mutable_migration()->set_target_id(kOtherText);
   node_.status.mutable_migration()->mutable_progress()->set_waits_for("a replica");
   const auto read = ask();
   ASSERT_TRUE(read && read->migration);
-  EXPECT_TRUE(read->cancels_migrations);
   EXPECT_EQ(read->migration->waits_for, "a replica");
   EXPECT_EQ(client_->cancel_migration(here(), "m", {}), Answer::accepted());
   EXPECT_EQ(node_.cancel.migration_id(), "m");
@@ -318,7 +313,6 @@ TEST_F(GrpcNodeAdminTest, AnAddressThatIsNoLongerAskedIsNoLongerDialed) {
 }
 
 TEST_F(GrpcNodeAdminTest, FetchesAPeerOnceAndFromFewNodes) {
-  node_.groups_peers = true;
   wire::Peer* peer = node_.status.add_peers();
   peer->set_node_id(kOtherText);
   peer->set_role(wire::ROLE_PRIMARY);

@@ -46,7 +46,8 @@ class Views : public testing::Test {
     operator_ticks_ += std::clock() - start;
     return table;
   }
-  static PeerTable whole(const wire::NodeStatus& status) {
+  static PeerTable whole(wire::NodeStatus status) {
+    admin::group_peers(ViewExchange().request({}), status);
     PeerGroups none;
     return from_proto(status, none).value().peers;
   }
@@ -93,15 +94,11 @@ TEST_F(Views, ANodeThatDisagreesKeepsItsOwnView) {
   }
 }
 
-TEST_F(Views, AnOlderCallerGetsAllPeersAndAnOlderNodeMaySendThem) {
+TEST_F(Views, ACallerThatAsksForNoGroupsGetsAllPeers) {
   make_nodes(6);
-  ViewExchange exchange;
-  ask(exchange, 0, status_of(0));
-  nodes_.pop_back();
   wire::NodeStatus status = status_of(0);
   admin::group_peers({}, status);
   EXPECT_EQ(status.SerializeAsString(), status_of(0).SerializeAsString());
-  EXPECT_EQ(exchange.read(status, kept_[0]).value().peers.entries().size(), 4U);
 }
 
 TEST_F(Views, AMalformedOrUnknownGroupMakesTheAnswerInvalid) {

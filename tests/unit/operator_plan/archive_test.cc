@@ -17,7 +17,10 @@ class ArchivePhases : public testing::Test {
     cluster_.status.transfers.archive = archive_of(cluster_, observed_, now_);
     return cluster_.status.transfers.archive.value_or(ArchiveStatus());
   }
-  void report(int shard, int seconds) { observed_.nodes[{shard, 0}].checkpoint_age = std::chrono::seconds(seconds); }
+  void report(int shard, int seconds) {
+    observed_.nodes[{shard, 0}].archivers = {
+        {.series = archive_series(cluster_), .checkpoint_age = std::chrono::seconds(seconds)}};
+  }
 
   RedisCluster cluster_;
   Observed observed_;
@@ -77,7 +80,6 @@ TEST_F(ArchivePhases, AGrowingWindowChangesNothingAndAGapIsToldOnce) {
 }
 
 TEST_F(ArchivePhases, AnotherArchiveOfTheClusterDoesNotCount) {
-  report(0, 1);
   observed_.nodes[{0, 0}].archivers = {{.series = "by-hand", .checkpoint_age = Millis(1000)},
                                        {.series = archive_series(cluster_),
                                         .store_error = "full",

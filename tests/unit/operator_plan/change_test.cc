@@ -32,7 +32,7 @@ std::string verdict(const Scene& s) {
 TEST(Change, ARolloutIsUnderWayAlsoBetweenItsSteps) {
   Scene s = on_pods();
   EXPECT_EQ(verdict(s), "");
-  s.desired.spec.config["hz"] = "20";
+  s.desired.spec.config["tcp-backlog"] = "20";
   EXPECT_EQ(verdict(s), "Reconciling Restart");
   EXPECT_EQ(condition(s.run(), "Progressing").message, "restart c-0-1 with the current spec");
   s.instance({2, 1}).life = Terminating{};

@@ -7,11 +7,11 @@
 namespace guccho::ops::clocks_test {
 namespace {
 
-std::string message_for(std::initializer_list<std::optional<Millis>> skews) {
+std::string message_for(std::initializer_list<Millis> skews) {
   Scene scene(1, 2);
   scene.formed();
   int ordinal = 0;
-  for (const std::optional<Millis>& skew : skews) scene.node({0, ordinal++}).clock_skew = skew;
+  for (const Millis& skew : skews) scene.node({0, ordinal++}).clock_skew = skew;
   const Plan plan = scene.run();
   const Condition* condition = plan.status.condition("ClockSkew");
   return condition != nullptr ? condition->message : "";
@@ -22,8 +22,8 @@ TEST(ClockSkew, NamesTheNodeThatDiffersFromTheOthers) {
   EXPECT_TRUE(message_for({Millis(0), Millis(0), Millis(-1001)}).contains("0-2 is behind"));
 }
 
-TEST(ClockSkew, IgnoresTheClockOfTheOperatorAndNodesThatTellNone) {
-  EXPECT_EQ(message_for({Millis(120'000), Millis(120'900), std::nullopt}), "");
+TEST(ClockSkew, IgnoresTheClockOfTheOperator) {
+  EXPECT_EQ(message_for({Millis(120'000), Millis(120'900), Millis(120'400)}), "");
 }
 
 TEST(ClockSkew, ASlowAnswerProvesNone) {

@@ -137,9 +137,7 @@ TEST(Formation, ALossOfDataFormsNothingNew) {
   s.desired.spec.primaries = 5;
   s.remember();
   // Another node runs in 1-0, and the old one is forgotten: its slots are nobody's.
-  NodeStatus fresh;
-  fresh.id = node_id(14);
-  s.observed.nodes[{1, 0}] = fresh;
+  s.observed.nodes[{1, 0}] = blank_node(node_id(14));
   s.prove_end({1, 0}, Evidence::kStorageDeleted);
   s.forgotten({1, 0});
   s.refresh_views();
@@ -150,6 +148,19 @@ TEST(Formation, ALossOfDataFormsNothingNew) {
   EXPECT_THAT(words(s.run()), ElementsAre("assign slots 5461-10921 to 1-0 (eeeeeeee)"))
       << "no shards 3 and 4";
   EXPECT_EQ(s.run().status.shards, 3);
+}
+
+TEST(Formation, AFailoverBetweenTwoAnswersFreesNoSlots) {
+  Scene s(3, 1);
+  s.formed();
+  const NodeStatus before_its_election = s.node({0, 1});
+  s.fail_over({0, 1});
+  s.refresh_views();
+  s.node({0, 1}) = before_its_election;
+  const Plan plan = s.run();
+  EXPECT_THAT(words(plan), Contains("hold ViewsDiffer"));
+  for (const Step& step : plan.steps) EXPECT_FALSE(std::holds_alternative<AssignSlots>(step));
+  EXPECT_EQ(condition(plan, "DataLost").status, ConditionStatus::kFalse);
 }
 
 TEST(Formation, APartOfAShardsSlotsIsFilledUp) {

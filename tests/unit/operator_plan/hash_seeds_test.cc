@@ -6,10 +6,9 @@
 namespace guccho::ops::hash_seeds_test {
 namespace {
 
-std::string reason_for(const char* version, const char* first_digest, const char* second_digest) {
+std::string reason_for(const char* first_digest, const char* second_digest) {
   Scene scene(1, 1);
   scene.formed();
-  scene.desired.spec.version = version;
   scene.node({0, 0}).hash_seed_digest = first_digest;
   scene.node({0, 1}).hash_seed_digest = second_digest;
   const Plan plan = scene.run();
@@ -18,15 +17,10 @@ std::string reason_for(const char* version, const char* first_digest, const char
 }
 
 TEST(HashSeeds, OnlyUnequalOnesAreReported) {
-  EXPECT_EQ(reason_for("0.4.0", "", ""), "");
-  EXPECT_EQ(reason_for("0.4.0", "a", "a"), "");
-  EXPECT_EQ(reason_for("0.4.0", "a", "b"), "SeedsDiffer");
-  EXPECT_EQ(reason_for("0.4.0", "a", ""), "SeedsDiffer");
-}
-
-TEST(HashSeeds, TheWayBackWarnsBeforeAnyNodeHasGoneBack) {
-  EXPECT_EQ(reason_for("0.3.0", "a", "a"), "EarlierRelease");
-  EXPECT_EQ(reason_for("0.3.0", "", ""), "");
+  EXPECT_EQ(reason_for("", ""), "");
+  EXPECT_EQ(reason_for("a", "a"), "");
+  EXPECT_EQ(reason_for("a", "b"), "SeedsDiffer");
+  EXPECT_EQ(reason_for("a", ""), "SeedsDiffer");
 }
 
 }  // namespace

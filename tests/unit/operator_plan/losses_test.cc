@@ -147,6 +147,20 @@ TEST(Losses, APromotedReplicaLacksWritesThatItHadBeforeItsRestart) {
   EXPECT_FALSE(is_lost("a:2:900:950:a@0,b@950"));
 }
 
+TEST(Losses, AFailoverAndBackBetweenTwoLooksIsNoRollbackOfFiles) {
+  const auto is_lost = [](const char* afterwards) {
+    Scene s(3, 1);
+    s.formed();
+    s.node({0, 0}).history = timelines::parse_history("a:1:900:900:a@0");  // it is cut off, and holds the last replies
+    s.remember();
+    s.node({0, 0}).history = timelines::parse_history(afterwards);
+    return condition(s.run(), "DataLost").status == ConditionStatus::kTrue;
+  };
+  EXPECT_FALSE(is_lost("a:3:2000:2000:a@0,b@700,c@1500"));
+  EXPECT_TRUE(is_lost("a:1:2000:2000:a@0,b@700,c@1500")) << "two restarts, and no election";
+  EXPECT_TRUE(is_lost("a:2:2000:2000:a@0,b@700")) << "no other node has served";
+}
+
 TEST(Losses, RestartsWithoutAWriteBetweenThemLoseNothing) {
   Scene s(1, 0);
   s.formed();

@@ -17,7 +17,6 @@ Scene without(int primaries, int replicas, const std::vector<InstanceId>& ended)
   s.observed.world.has_pods = true;
   s.formed();
   for (auto& [place, node] : s.observed.nodes) {
-    node.takes_ended_voters = true;
     node.cluster_ok = false;
     node.electorate.version = primaries < 3 ? 1 : 0;
     for (const auto& [other, voter] : s.observed.nodes) node.electorate.voters.push_back(voter.id);
@@ -101,8 +100,6 @@ TEST(Majority, AVoterThatAScaleInHasForgottenIsMissingToo) {
   s.forgotten({0, 2});
   s.remove_place({0, 2});
   s.desired.spec.replicas_per_primary = 1;
-  EXPECT_THAT(words(s.run()), testing::Contains("hold VotersLost")) << "release 0.3.0 would refuse the order";
-  s.node({0, 1}).history = timelines::TimelineHistory::of_new_data(timelines::TimelineName(1));
   const Plan plan = s.run();
   ASSERT_FALSE(plan.steps.empty());
   EXPECT_THAT(std::get<Failover>(plan.steps[0]).proof.value_or(ProofOfDeath()).ended_voters,
@@ -113,7 +110,6 @@ TEST(Majority, AForgottenVoterIsMissingWhileItsProcessStillRuns) {
   Scene s = without(2, 1, {{0, 0}});
   s.forgotten({1, 1});
   s.desired.spec.replicas_per_primary = 0;
-  s.node({0, 1}).history = timelines::TimelineHistory::of_new_data(timelines::TimelineName(1));
   const Plan plan = s.run();
   ASSERT_FALSE(plan.steps.empty());
   EXPECT_THAT(std::get<Failover>(plan.steps[0]).proof.value_or(ProofOfDeath()).ended_voters,
@@ -145,9 +141,7 @@ TEST(Majority, APersonDecidesWithoutFullProof) {
       {deleted.id({1, 0}), {"run-1-0"}, Evidence::kMachineDeleted, /*presumed=*/true});
   Scene silent = without_two_primaries();
   silent.silence({2, 1});
-  Scene older = without_two_primaries();
-  older.node({0, 1}).takes_ended_voters = false;
-  for (const Scene& s : {deleted, silent, older}) {
+  for (const Scene& s : {deleted, silent}) {
     const Plan plan = s.run();
     EXPECT_THAT(words(plan), ElementsAre("hold VotersLost"));
     EXPECT_THAT(condition(plan, "Stalled").message,

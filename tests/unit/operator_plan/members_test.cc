@@ -1,4 +1,4 @@
-// With `acknowledge replica`: the status shows the members, and only a member is promoted without DataLost.
+// With in-sync sets, the status shows the members, and only a member is promoted without DataLost.
 #include <gmock/gmock.h>
 
 #include "tests/unit/operator_plan/scene.h"
@@ -50,12 +50,29 @@ TEST(Members, OnlyAMemberIsPromotedWithoutALoss) {
     list_members(s, member ? std::vector{s.id({0, 1})} : std::vector<NodeId>());
     s.remember();
     s.kill({0, 0});
-    EXPECT_EQ(s.run().steps.size(), member ? 1U : 0U) << "the primary's data may come back";
+    EXPECT_THAT(words(s.run()), testing::ElementsAre(member ? "hold AwaitsPrimary" : "hold NoHeir"));
     s.prove_end({0, 0}, Evidence::kStorageDeleted);
     const Plan plan = s.run();
     EXPECT_THAT(words(plan), testing::Contains(testing::HasSubstr("0-1")));
     EXPECT_EQ(plan.status.losses.empty(), member);
   }
+}
+
+TEST(Members, TheStatusSaysWhyWritesAreAtRisk) {
+  Scene s(3, 1);
+  s.formed();
+  const auto risk = [&s] {
+    const RedisClusterStatus status = s.run().status;
+    const Condition* found = status.condition("WritesAtRisk");
+    return found != nullptr ? found->reason + ": " + found->message : "";
+  };
+  EXPECT_THAT(risk(), testing::MatchesRegex("NoLog: .*Set spec.persistence.mode to log.*"));
+  s.desired.spec.persistence.mode = PersistenceMode::kLog;
+  EXPECT_EQ(risk(), "");
+  s.observed.nodes.begin()->second.acknowledge_fallback = "OtherServer";
+  EXPECT_THAT(risk(), testing::StartsWith("OtherServer"));
+  s.desired.spec.acknowledge = Acknowledge::kPrimary;
+  EXPECT_EQ(risk(), "");
 }
 
 }  // namespace

@@ -252,9 +252,9 @@ TEST(ScaleOut, NobodyTakesPartInTwoMigrations) {
 
 TEST(ScaleOut, AnOrderIsSmallAlsoWhereSlotsAreLarge) {
   Scene s = growing(1, 2);
-  EXPECT_EQ(set_of(moves_of(s.run())[0].slots).size(), 512u);
+  EXPECT_EQ(set_of(moves_of(s.run())[0].slots).size(), 8192u);
   s.node({0, 0}).used_memory = uint64_t{16384} << 20;  // 1 MiB for each slot
-  EXPECT_EQ(set_of(moves_of(s.run())[0].slots).size(), 64u);
+  EXPECT_EQ(set_of(moves_of(s.run())[0].slots).size(), 256u);
   s.node({0, 0}).used_memory = uint64_t{16384} << 30;
   EXPECT_EQ(set_of(moves_of(s.run())[0].slots).size(), 1u);
 }
@@ -429,6 +429,10 @@ TEST(ScaleIn, NoShardIsRemovedOnAGuess) {
 TEST(ScaleIn, IsRefusedWhenTheRestCannotHoldTheKeys) {
   Scene s = shrinking(4, 2);
   s.desired.spec.config["maxmemory"] = "100mb";
+  const auto give_nodes = [&](const NodeMemory& memory) {
+    for (auto& [place, node] : s.observed.nodes) node.memory = memory;
+  };
+  give_nodes({.maxmemory = uint64_t{100} << 20});
   for (auto& [place, node] : s.observed.nodes) node.used_memory = uint64_t{50} << 20;
   Plan plan = s.run();
   EXPECT_THAT(moves_of(plan), IsEmpty());
@@ -442,6 +446,7 @@ TEST(ScaleIn, IsRefusedWhenTheRestCannotHoldTheKeys) {
   // A cache makes room by itself.
   s.desired.spec.primaries = 2;
   s.desired.spec.config["maxmemory-policy"] = "allkeys-lru";
+  give_nodes({.maxmemory = uint64_t{100} << 20, .evicts_any_key = true});
   EXPECT_FALSE(moves_of(s.run()).empty());
   // A limit of the container counts three quarters.
   s.desired.spec.config.clear();
@@ -454,8 +459,8 @@ void hold_in_one_slot(Scene& s, InstanceId place, uint64_t mib) {
   NodeStatus& node = s.node(place);
   node.used_memory = mib << 20;
   node.memory = NodeMemory{.maxmemory = uint64_t{100} << 20};
-  node.memory->slot_bytes.resize(set_of(node.slots).size());
-  if (!node.slots.empty()) node.memory->slot_bytes.back() = node.used_memory;
+  node.memory.slot_bytes.resize(set_of(node.slots).size());
+  if (!node.slots.empty()) node.memory.slot_bytes.back() = node.used_memory;
 }
 
 TEST(ScaleIn, IsJudgedByEachNodesOwnDataAndLimit) {
@@ -484,7 +489,8 @@ TEST(ScaleIn, CountsNoRoomThatOnlyTheSpecHas) {
   Scene s = shrinking(2, 1);
   hold_in_one_slot(s, {0, 0}, 60);
   hold_in_one_slot(s, {1, 0}, 60);
-  s.desired.spec.config = {{"maxmemory", "1gb"}, {"maxmemory-policy", "allkeys-lru"}};
+  s.desired.spec.config = {{"maxmemory-policy", "allkeys-lru"}};
+  s.desired.spec.resources.limits.memory = "2Gi";
   const Plan plan = s.run();
   EXPECT_THAT(moves_of(plan), IsEmpty());
   EXPECT_THAT(words(plan), Contains(StartsWith("restart"))) << "the rollout brings the room";
@@ -495,17 +501,16 @@ TEST(ScaleOut, OrdersNoMoveThatItsTargetCannotHold) {
   hold_in_one_slot(s, {0, 0}, 95);
   hold_in_one_slot(s, {1, 0}, 0);
   EXPECT_FALSE(moves_of(s.run()).empty()) << "a full cluster must be able to grow";
-  s.node({1, 0}).memory->maxmemory = uint64_t{50} << 20;
+  s.node({1, 0}).memory.maxmemory = uint64_t{50} << 20;
   EXPECT_THAT(moves_of(s.run()), IsEmpty());
   EXPECT_EQ(condition(s.run(), "ScaleOutBlocked").reason, "NotEnoughMemory");
 }
 
-// Each slot of this node of the present release holds `bytes`.
+// Each slot of this node holds `bytes`.
 void hold_in_each_slot(Scene& s, InstanceId place, uint64_t bytes) {
   NodeStatus& node = s.node(place);
-  node.cancels_migrations = true;
   node.memory = NodeMemory{.slot_bytes = std::vector<uint64_t>(set_of(node.slots).size(), bytes)};
-  node.used_memory = bytes * node.memory->slot_bytes.size();
+  node.used_memory = bytes * node.memory.slot_bytes.size();
 }
 
 TEST(Orders, AreBoundedByBytesRateAndRoom) {
@@ -520,11 +525,11 @@ TEST(Orders, AreBoundedByBytesRateAndRoom) {
   EXPECT_EQ(ordered(), 20U);
   s.node({1, 0}).persistence = "snapshot";
   EXPECT_EQ(ordered(), 8192U) << "each switch costs a whole snapshot";
-  s.node({1, 0}).memory->maxmemory = uint64_t{1000} << 20;
+  s.node({1, 0}).memory.maxmemory = uint64_t{1000} << 20;
   EXPECT_EQ(ordered(), 1000U);
 }
 
-TEST(Orders, AreCancelledOnlyWhereTheyAreOursAndTheNodeCan) {
+TEST(Orders, AreCancelledOnlyWhereTheyAreOurs) {
   Scene s = growing(1, 2);
   const Plan first = s.run();
   s.desired.status = first.status;
@@ -532,8 +537,6 @@ TEST(Orders, AreCancelledOnlyWhereTheyAreOursAndTheNodeCan) {
   source.migration = Migration{.id = moves_of(first)[0].id, .target = s.id({1, 0}), .slots_total = 512};
   s.desired.spec.primaries = 1;
   ++s.desired.generation;
-  EXPECT_THAT(s.run().steps, IsEmpty());
-  source.cancels_migrations = true;
   EXPECT_THAT(words(s.run()), Contains(StartsWith("cancel move " + source.migration->id)));
   source.migration->id = "by-hand";
   EXPECT_THAT(s.run().steps, IsEmpty());
@@ -729,9 +732,10 @@ TEST(Moves, TheStatusTellsHowFarAndUntilWhen) {
   const UnixMillis began = s.now;
   s.now += Millis(1000);
   EXPECT_EQ(s.run().status.moves, plan.status.moves) << "nothing new is nothing to write";
-  for (int i = 0; i < 4; ++i) carry_out(s, s.run());
+  s.node({0, 0}).used_memory = uint64_t{2} << 30;  // an order takes an eighth of that
+  carry_out(s, s.run());
   plan = s.run();
-  EXPECT_EQ(plan.status.moves->slots_left, 8192 - 4 * 512);
+  EXPECT_EQ(plan.status.moves->slots_left, 8192 - 2048);
   EXPECT_EQ(plan.status.moves->began, began);
   EXPECT_EQ(plan.status.moves->expected_end, s.now + Millis(3000));
   s.desired.status = plan.status;

@@ -26,7 +26,6 @@ void choose_all_but(Scene& s, InstanceId spare, bool joint = false) {
   }
   for (auto& [place, node] : s.observed.nodes) {
     node.electorate = electorate;
-    node.chooses_voters = true;
   }
 }
 
@@ -57,15 +56,6 @@ TEST(Tolerance, ChosenVotersLiftTheLimitOfThePlacement) {
   EXPECT_EQ(condition(s.run(), "PlacementLimited").status, ConditionStatus::kTrue);
   choose_all_but(s, {2, 1});
   EXPECT_EQ(condition(s.run(), "PlacementLimited").status, ConditionStatus::kFalse);
-}
-
-TEST(WayBack, BeginsWhenNoNodeHasChosenVoters) {
-  Scene s = located("123456", "");
-  s.desired.spec.version = "0.2.0";
-  ASSERT_FALSE(s.run().steps.empty());
-  choose_all_but(s, {2, 1});
-  EXPECT_TRUE(s.run().steps.empty());
-  EXPECT_THAT(condition(s.run(), "RolloutPending").message, HasSubstr("still has chosen voters"));
 }
 
 Condition shard_down_after_a_minute(Scene& s) {

@@ -11,7 +11,7 @@ class Parallel : public testing::Test {
  protected:
   Parallel() { scene_.formed(); }
   void begin_rollout() {
-    scene_.desired.spec.config["hz"] = "20";
+    scene_.desired.spec.config["tcp-backlog"] = "20";
     give_new_revision({0, 0});
     give_new_revision({0, 1});
   }
@@ -37,7 +37,7 @@ class Parallel : public testing::Test {
 };
 
 TEST_F(Parallel, RestartsBeginWithOneWholeShard) {
-  scene_.desired.spec.config["hz"] = "20";
+  scene_.desired.spec.config["tcp-backlog"] = "20";
   EXPECT_EQ(shards_with<Restart>(), std::vector{0});
   give_new_revision({0, 1});
   scene_.fail_over({0, 1});

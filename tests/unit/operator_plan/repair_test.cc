@@ -77,6 +77,71 @@ TEST(Introduce, NewcomersMeetTheGreaterPart) {
   EXPECT_THAT(words(s.run()), ElementsAre("introduce 0-0 (11111111) to 0-1 (22222222)"));
 }
 
+TEST(Introduce, ANodeOfTheLastReleaseIsMetAtALaterOne) {
+  const auto forget = [](Scene& s) {
+    peers_of(s.node({0, 1})).clear();
+    s.forgotten({0, 1});
+  };
+  const auto move_both = [](Scene& s) {
+    s.instance({0, 0}).endpoints.port = 7998;
+    s.instance({0, 1}).endpoints.port = 7999;
+    s.view({0, 0}, {0, 1}).linked = s.view({0, 1}, {0, 0}).linked = false;
+  };
+  const auto plan_for = [](const auto& spoil, const char* first, const char* second) {
+    Scene s(1, 1);
+    s.formed();
+    s.node({0, 0}).version = first;
+    s.node({0, 1}).version = second;
+    spoil(s);
+    return words(s.run());
+  };
+  const char* const at_first = "introduce 0-1 (22222222) to 0-0 (11111111)";
+  const char* const at_second = "introduce 0-0 (11111111) to 0-1 (22222222)";
+  EXPECT_THAT(plan_for(forget, "0.5.0", "0.5.0"), ElementsAre(at_first));
+  EXPECT_THAT(plan_for(forget, "0.6.0", "0.5.0"), ElementsAre(at_first));
+  EXPECT_THAT(plan_for(forget, "0.5.0", "0.6.0"), ElementsAre(at_second));
+  EXPECT_THAT(plan_for(move_both, "0.6.0", "0.6.0"), ElementsAre(at_first, at_second));
+  EXPECT_THAT(plan_for(move_both, "0.6.0", "0.5.0"), ElementsAre(at_first));
+  EXPECT_THAT(plan_for(move_both, "0.5.0", "0.6.0"), ElementsAre(at_second));
+}
+
+TEST(Introduce, ANodeThatWasRolledBackIsAdmittedAgain) {
+  const std::vector<Case> cases = {
+      {"it has failed", [](Scene& s) { s.seen_failed({0, 1}); }, {"introduce 0-1 (22222222) to 0-0 (11111111)"}},
+      {"it is suspected",
+       [](Scene& s) { s.view({0, 0}, {0, 1}).suspected = true; },
+       {"introduce 0-1 (22222222) to 0-0 (11111111)"}},
+      {"it is heard", [](Scene&) {}, {}},
+      {"only the other side is suspected", [](Scene& s) { s.view({0, 1}, {0, 0}).suspected = true; }, {}},
+      {"it does not answer the operator",
+       [](Scene& s) {
+         s.seen_failed({0, 1});
+         s.silence({0, 1});
+       },
+       {}},
+      {"it runs the same release",
+       [](Scene& s) {
+         s.seen_failed({0, 1});
+         s.node({0, 1}).version = "0.6.0";
+       },
+       {}},
+      {"the bus has certificates",
+       [](Scene& s) {
+         s.seen_failed({0, 1});
+         s.desired.status.live = LiveStatus{.node_tls = NodeTls::kBus};
+       },
+       {}},
+  };
+  for (const Case& c : cases) {
+    Scene s(1, 1);
+    s.formed();
+    s.node({0, 0}).version = "0.6.0";
+    s.node({0, 1}).version = "0.5.0";
+    c.spoil(s);
+    EXPECT_EQ(words(s.run()), c.want) << c.name;
+  }
+}
+
 TEST(Introduce, StrangersAreNot) {
   const std::vector<std::pair<const char*, std::function<void(NodeStatus&)>>> strange = {
       {"owns slots",
@@ -196,8 +261,7 @@ TEST(ForgetReplaced, APrimaryWaitsForItsReplicaToTakeOver) {
   s.seen_failed({1, 0});
   EXPECT_THAT(words(s.run()), ElementsAre("introduce 1-0 (eeeeeeee) to 0-0 (11111111)", "hold StillFollowed"));
   s.fail_over({1, 1});
-  s.node({1, 0}) = NodeStatus();
-  s.node({1, 0}).id = node_id(14);
+  s.node({1, 0}) = blank_node(node_id(14));
   for (auto& [place, node] : s.observed.nodes) {
     for (PeerView& peer : peers_of(node)) {
       if (peer.id == s.id({1, 0})) peer.slots.clear();

@@ -35,38 +35,31 @@ Scene in_containers(uint64_t used_mib, const std::string& policy = "noeviction")
 
 TEST(LowerLimit, BelowTheDataOfOneShardTouchesNoShard) {
   for (const UpdateStrategy strategy : {UpdateStrategy::kRollingUpdate, UpdateStrategy::kOnDelete}) {
-    for (const bool older_nodes : {false, true}) {
-      Scene s = in_containers(85, "volatile-lru");
-      if (older_nodes) s.node({1, 0}).memory.reset();
-      s.desired.spec.update_strategy = strategy;
-      ask_for_limit(s, 128);
-      const Plan plan = s.run();
-      EXPECT_THAT(words(plan), ElementsAre("hold NotEnoughMemory"));
-      EXPECT_THAT(
-          condition(plan, "RolloutBlocked").message,
-          HasSubstr("holds 85.0 MiB. By the new spec it has room for 80.0 MiB (maxmemory 96.0 MiB, memory limit "
-                    "128.0 MiB)"));
-      EXPECT_EQ(condition(plan, "RolloutPending").reason, "Blocked");
-      EXPECT_EQ(condition(plan, "Ready").status, ConditionStatus::kTrue);
-    }
+    Scene s = in_containers(85, "volatile-lru");
+    s.desired.spec.update_strategy = strategy;
+    ask_for_limit(s, 128);
+    const Plan plan = s.run();
+    EXPECT_THAT(words(plan), ElementsAre("hold NotEnoughMemory"));
+    EXPECT_THAT(condition(plan, "RolloutBlocked").message,
+                HasSubstr("holds 85.0 MiB. By the new spec it has room for 80.0 MiB (maxmemory 96.0 MiB, memory limit "
+                          "128.0 MiB)"));
+    EXPECT_EQ(condition(plan, "RolloutPending").reason, "Blocked");
+    EXPECT_EQ(condition(plan, "Ready").status, ConditionStatus::kTrue);
   }
 }
 
 TEST(LowerLimit, OfMaxmemoryAloneCountsTooAndGoesOnOnceTheDataFits) {
   Scene s = in_containers(60);
   s.desired.spec.config["maxmemory"] = "50mb";
-  EXPECT_THAT(words(s.run()), ElementsAre("hold NotEnoughMemory"));
+  EXPECT_EQ(lacks_room(s.observed, s.desired).value_or(Hold()).name, "NotEnoughMemory");
   s.node({1, 0}).used_memory = 40 * kMiB;
-  EXPECT_THAT(words(s.run()), ElementsAre(StartsWith("restart 0-1")));
+  EXPECT_EQ(lacks_room(s.observed, s.desired), std::nullopt);
 }
 
 TEST(LowerLimit, AFullClusterTakesAChangeThatLeavesItsRoom) {
-  for (const bool older_nodes : {false, true}) {
-    Scene s = in_containers(194);
-    if (older_nodes) s.node({1, 0}).memory.reset();
-    s.desired.spec.config["hz"] = "20";
-    EXPECT_THAT(words(s.run()), ElementsAre(StartsWith("restart 0-1")));
-  }
+  Scene s = in_containers(194);
+  s.desired.spec.config["tcp-backlog"] = "20";
+  EXPECT_THAT(words(s.run()), ElementsAre(StartsWith("restart 0-1")));
 }
 
 TEST(LowerLimit, ThatNoEmptyNodeFitsIsRefusedForACacheToo) {
@@ -82,7 +75,7 @@ Scene shrinking_cache() {
   const auto lowers = StartsWith("set maxmemory 83886080 and maxmemory-policy allkeys-lru at");
   EXPECT_THAT(words(s.run()), ElementsAre(lowers, lowers));
   s.remember();
-  for (const int shard : {0, 1}) s.node({shard, 0}).memory->maxmemory = 80 * kMiB;
+  for (const int shard : {0, 1}) s.node({shard, 0}).memory.maxmemory = 80 * kMiB;
   return s;
 }
 
@@ -100,9 +93,9 @@ TEST(LowerLimit, ThatIsTakenBackGivesACacheItsMaxmemoryAgain) {
   s.remember();
   const auto restores = StartsWith("set maxmemory 201326592 ");
   EXPECT_THAT(words(s.run()), ElementsAre(restores, restores));
-  for (const int shard : {0, 1}) s.node({shard, 0}).memory->maxmemory = 192 * kMiB;
+  for (const int shard : {0, 1}) s.node({shard, 0}).memory.maxmemory = 192 * kMiB;
   s.remember();
-  s.node({0, 0}).memory->maxmemory = 100 * kMiB;
+  s.node({0, 0}).memory.maxmemory = 100 * kMiB;
   EXPECT_THAT(words(s.run()), IsEmpty()) << "an administrator's CONFIG SET stays";
 }
 

@@ -54,6 +54,7 @@ TEST_F(CachedNames, NobodyWaitsWhereRedirectionsNameAddresses) {
   form(1, 1);
   s.desired.spec.tls.reset();
   s.desired.spec.config["cluster-preferred-endpoint-type"] = "ip";
+  s.desired.spec.config["databases"] = "4";
   replace_pod({0, 1});
   EXPECT_THAT(words(s.run()), ElementsAre(StartsWith("let 0-1")));
   s.desired.spec.config["cluster-preferred-endpoint-type"] = "hostname";

@@ -24,7 +24,6 @@ class Resizes : public testing::Test {
     s.observed.world.memory_limit = 2 * kOld;
     s.observed.world.at = s.now;
     for (auto& [place, node] : s.observed.nodes) {
-      node.version = "0.3.0";
       node.memory = NodeMemory{.limit = kOld, .maxmemory = kOld / 4 * 3};
       s.instance(place).resizing.state = Resizing::State::kPossible;
       s.observed.world.revisions[place.shard] = revision_of(s.desired);
@@ -60,7 +59,7 @@ TEST_F(Resizes, OneEndsOnlyWhenTheNodeTellsTheNewLimit) {
   reach({0, 1}, Resizing::State::kApplied);
   EXPECT_THAT(words(s.run()), IsEmpty());
   EXPECT_EQ(condition(s.run(), "Progressing").status, ConditionStatus::kTrue);
-  s.node({0, 1}).memory->limit = 2 * kOld - 4095;
+  s.node({0, 1}).memory.limit = 2 * kOld - 4095;
   s.observed.world.at += std::chrono::hours(1);
   EXPECT_THAT(words(s.run()), ElementsAre(StartsWith("confirm the resize of 0-1")));
 }
@@ -85,10 +84,7 @@ TEST_F(Resizes, APrimaryWaitsForTheRestartOfItsReplicaAndHandsOverBeforeItsOwn) 
   EXPECT_THAT(words(s.run()), ElementsAre(HasSubstr("take the primary's role")));
 }
 
-TEST_F(Resizes, AnOlderNodeAndOneWhoseRestartWasAskedForRestart) {
-  form(1);
-  s.node({0, 1}).version = "0.2.0";
-  EXPECT_THAT(words(s.run()), ElementsAre(StartsWith("restart 0-1")));
+TEST_F(Resizes, ANodeWhoseRestartWasAskedForRestarts) {
   form(1);
   s.instance({0, 1}).restart_asked = true;
   EXPECT_THAT(words(s.run()), ElementsAre(StartsWith("restart 0-1")));

@@ -17,7 +17,7 @@ constexpr const char* kNext = "f00d";
 Scene changed(int primaries, int replicas) {
   Scene s(primaries, replicas);
   s.formed();
-  s.desired.spec.config["hz"] = "20";
+  s.desired.spec.config["tcp-backlog"] = "20";
   return s;
 }
 
@@ -75,7 +75,7 @@ TEST(Revision, IsWhatTheFirstReleaseGave) {
 
 TEST(Revision, ChangesWithWhatAPodIsMadeFromAndWithNothingElse) {
   RedisClusterSpec spec;
-  spec.version = "0.1.0";
+  spec.version = "0.5.0";
   const std::string before = revision_of(spec);
   spec.primaries = 7;
   spec.paused = true;
@@ -96,11 +96,11 @@ TEST(Revision, ChangesWithWhatAPodIsMadeFromAndWithNothingElse) {
 
 TEST(Revision, OfAbsentFieldsIsThatOfWhatTheyMean) {
   RedisCluster named;
-  named.spec.version = "0.1.0";
-  named.spec.image = "guccho:0.1.0";
+  named.spec.version = "0.5.0";
+  named.spec.image = "guccho:0.5.0";
   RedisCluster absent;
-  absent.status.version = "0.1.0";
-  absent.status.image = "guccho:0.1.0";
+  absent.status.version = "0.5.0";
+  absent.status.image = "guccho:0.5.0";
   EXPECT_EQ(revision_of(named), revision_of(absent));
 }
 
@@ -192,7 +192,6 @@ TEST(Rollout, APauseIsTakenOnlyWhereTheNextRunLoadsTheFilesOfThisOne) {
   EXPECT_TRUE(restarts_after([](Scene&) {}));
   EXPECT_FALSE(restarts_after([](Scene& s) { s.desired.spec.allow_pause = false; }));
   EXPECT_FALSE(restarts_after([](Scene& s) { s.node({0, 0}).persistence = "none"; })) << "the change turns files on";
-  EXPECT_FALSE(restarts_after([](Scene& s) { s.node({0, 0}).persistence = ""; })) << "an older node does not tell";
   EXPECT_FALSE(restarts_after([](Scene& s) { s.node({0, 0}).persistence_error = "disk full"; }));
   EXPECT_FALSE(restarts_after([](Scene& s) { s.instance({0, 0}).keeps_files = false; }));
 }
@@ -259,21 +258,19 @@ TEST(Rollout, OnDeleteRestartsNobody) {
   EXPECT_THAT(condition(s.run(), "RolloutPending").message, HasSubstr("0-0, 0-1"));
 }
 
-TEST(Rollout, NobodyIsRestartedForWhatARestartCannotGive) {
+TEST(Rollout, NoneForANodeThatWasConfiguredWithoutLiveSettings) {
   Scene s = changed(1, 1);
-  for (const InstanceId place : {InstanceId{0, 0}, InstanceId{0, 1}}) renew(s, place);
-  EXPECT_EQ(condition(s.run(), "RolloutPending").status, ConditionStatus::kFalse);
-  s.instance({0, 1}).revision += "+former-password";
-  s.observed.world.revisions[0] += "+former-password";
-  EXPECT_THAT(words(s.run()), IsEmpty());
-  EXPECT_EQ(condition(s.run(), "RolloutPending").reason, "WaitsForStop");
+  s.node({0, 1}).version = "0.5.0";
+  s.node({0, 1}).live_settings.clear();
+  EXPECT_THAT(words(s.run()), ElementsAre("hold ReleaseTooOld"));
+  EXPECT_THAT(condition(s.run(), "Stalled").message, HasSubstr("0-1 runs 0.5.0 with the configuration of an earlier"));
 }
 
 TEST(Rollout, NewcomersRunWhatTheirShardRuns) {
   Scene s(2, 1);
   const std::string old = wanted(s);
   s.formed();
-  s.desired.spec.config["hz"] = "20";
+  s.desired.spec.config["tcp-backlog"] = "20";
   s.desired.spec.replicas_per_primary = 2;
   EXPECT_THAT(words(s.run()), ElementsAre("have 3 instances in shard 0 (revision " + old + ")",
                                           "have 3 instances in shard 1 (revision " + old + ")"));

@@ -21,6 +21,11 @@ inline NodeId node_id(int number) {
   return *NodeId::parse(text);
 }
 
+// The answer of a node that knows nobody and holds nothing.
+inline NodeStatus blank_node(const NodeId& id) {
+  return {.id = id, .live_settings = "digest"};
+}
+
 // Gives the node a table of its own, which a test may change.
 inline std::vector<PeerView>& peers_of(NodeStatus& node) {
   if (node.peers.groups().size() != 1 || node.peers.groups()[0].use_count() != 1) {
@@ -39,7 +44,7 @@ class Scene {
     desired.generation = 7;
     desired.spec.primaries = primaries;
     desired.spec.replicas_per_primary = replicas;
-    desired.spec.version = "0.1.0";
+    desired.spec.version = "0.5.0";
     for (int shard = 0; shard < primaries; ++shard) {
       for (int ordinal = 0; ordinal <= replicas; ++ordinal) add_place({shard, ordinal});
     }
@@ -133,9 +138,7 @@ class Scene {
     observed.world.instances.push_back(instance);
     observed.world.complete = true;
     observed.world.revisions[place.shard] = instance.revision;
-    NodeStatus status;
-    status.id = id(place);
-    observed.nodes.emplace(place, status);
+    observed.nodes.emplace(place, blank_node(id(place)));
   }
   // No answer, and the world cannot say why.
   void silence(InstanceId place) { observed.nodes.erase(place); }
@@ -150,9 +153,7 @@ class Scene {
   }
   // Another node answers from this place.
   void replace(InstanceId place, int number) {
-    NodeStatus fresh;
-    fresh.id = node_id(number);
-    observed.nodes[place] = fresh;
+    observed.nodes[place] = blank_node(node_id(number));
     instance(place).incarnation = {"run-again"};
   }
   // What the others see of it then.

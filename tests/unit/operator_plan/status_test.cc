@@ -83,8 +83,7 @@ TEST(Status, ReadyIsNotClaimedWhileASlotIsNotServed) {
 TEST(Status, ANewcomerThatHasHeardOfNobodyTakesNothingAway) {
   Scene s(3, 1);
   s.formed();
-  s.node({1, 1}) = NodeStatus();
-  s.node({1, 1}).id = s.id({1, 1});
+  s.node({1, 1}) = blank_node(s.id({1, 1}));
   EXPECT_EQ(condition(s.run(), "Ready").status, ConditionStatus::kTrue);
   EXPECT_EQ(condition(s.run(), "Degraded").status, ConditionStatus::kTrue);
 }
@@ -141,29 +140,12 @@ TEST(Status, APrimaryRestartedWithoutItsDataIsALoss) {
   NodeStatus& node = s.node({1, 0});
   node.generation = DataGeneration(2);
   EXPECT_EQ(condition(s.run(), "DataLost").status, ConditionStatus::kFalse) << "a start that lost nothing";
-  node.generation = DataGeneration(0);
-  node.base = DataGeneration(2);
-  node.awaiting_data = true;
-  EXPECT_EQ(condition(s.run(), "DataLost").status, ConditionStatus::kFalse) << "not while a replica may take over";
-  s.remember();
-  node.generation = DataGeneration(2);
-  node.awaiting_data = false;
+  node.last_loss = NodeLoss{.kind = NodeLoss::Kind::kRestartedEmpty, .at = s.now};
   EXPECT_EQ(condition(s.run(), "DataLost").reason, "RestartedEmpty");
   s.remember();
   s.now += std::chrono::hours(23);
   EXPECT_EQ(condition(s.run(), "DataLost").status, ConditionStatus::kTrue) << "shown for a day";
   s.now += std::chrono::hours(2);
-  EXPECT_EQ(condition(s.run(), "DataLost").status, ConditionStatus::kFalse);
-}
-
-TEST(Status, ARestartedReplicaIsNoLoss) {
-  Scene s(3, 1);
-  s.formed();
-  s.node({1, 1}).generation = DataGeneration(2);
-  s.node({1, 1}).base = DataGeneration(2);
-  EXPECT_EQ(condition(s.run(), "DataLost").status, ConditionStatus::kFalse);
-  s.remember();
-  s.fail_over({1, 1});
   EXPECT_EQ(condition(s.run(), "DataLost").status, ConditionStatus::kFalse);
 }
 

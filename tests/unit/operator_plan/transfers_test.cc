@@ -11,7 +11,6 @@ namespace {
 class TransferPhases : public testing::Test {
  protected:
   TransferPhases() {
-    cluster_.status.version = "0.2.0";
     observed_.world.complete = true;
     observed_.world.transfers = TransferNews();
   }
@@ -29,9 +28,7 @@ class TransferPhases : public testing::Test {
   NodeStatus& start_from_files(const std::string& intake, uint64_t keys) {
     cluster_.status.conditions = {{.type = "ClusterFormed", .status = ConditionStatus::kFalse}};
     run_node(intake, keys);
-    NodeStatus& node = observed_.nodes[{0, 0}];
-    node.version = "0.3.0";
-    return node;
+    return observed_.nodes[{0, 0}];
   }
   const TransfersStatus& advance() {
     observed_.world.troubles.clear();
@@ -147,12 +144,9 @@ TEST_F(TransferPhases, AStandbyWithoutItsFieldCutsOverOnlyIfNoImportCanRun) {
   EXPECT_FALSE(advance().follow);
   EXPECT_TRUE(observed_.world.troubles.empty());
   node.follow_lag.reset();
-  node.version = "0.2.0";
-  EXPECT_FALSE(advance().follow);
-  EXPECT_EQ(observed_.world.troubles.at(0).type, "ReadOnlyCopy");
-  node.version = "0.3.0";
   cluster_.status.conditions[0].status = ConditionStatus::kTrue;
   EXPECT_FALSE(advance().follow);
+  EXPECT_EQ(observed_.world.troubles.at(0).type, "ReadOnlyCopy");
   start_from_files("following", 5);
   EXPECT_EQ(follow_phase(), FollowStatus::Phase::kTakingOver);
 }

@@ -25,10 +25,13 @@ TEST(Pauses, TwoPausesHaveTheLaterEndAndTheStricterKind) {
 
 TEST(Pauses, UnpauseEndsNeitherAFailoverNorAShutdown) {
   Pauses pauses;
-  pauses.pause_for_failover(at(100));
+  pauses.pause_for_failover(monotonic_now() + std::chrono::hours(1));
   pauses.unpause_by_command();
   EXPECT_TRUE(pauses.holds(at(50), true));
+  EXPECT_TRUE(pauses.holds(wall_now() + std::chrono::hours(2), true)) << "the wall clock has jumped";
   EXPECT_FALSE(pauses.is_by_command(at(50)));
+  pauses.pause_for_failover(monotonic_now());
+  EXPECT_FALSE(pauses.holds(at(50), true));
   pauses.pause_for_shutdown(true);
   EXPECT_TRUE(pauses.holds(at(500), true));
   EXPECT_FALSE(pauses.holds(at(500), false));

@@ -1,4 +1,5 @@
 // struct, cmsgpack, cjson and bit. Expected bytes are those of redis-server 7.0.
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "tests/unit/scripting/fake_host.h"
@@ -72,7 +73,7 @@ TEST(Libraries, MessagePack) {
   });
 }
 
-// Random bytes never do more than raise an error.
+// Twelve random bytes may be valid, but they never hold an array of 13 elements or a string of 13 bytes.
 TEST(Libraries, GarbageIsRefused) {
   Scripts scripts;
   uint64_t state = 1;
@@ -82,8 +83,15 @@ TEST(Libraries, GarbageIsRefused) {
       state = state * 6364136223846793005ull + 1442695040888963407ull;
       bytes.push_back(static_cast<char>(state >> 56));
     }
-    scripts.run("return pcall(cmsgpack.unpack, ARGV[1])", {}, {bytes});
-    scripts.run("return pcall(struct.unpack, ARGV[1], ARGV[1])", {}, {bytes});
+    const std::string array = std::string("\x9d") + bytes;
+    ASSERT_THAT(scripts.run("return cmsgpack.unpack(ARGV[1])", {}, {array}),
+                ::testing::MatchesRegex("-ERR .*(Missing bytes in input|Bad data format in input|table index is).*"))
+        << i;
+    std::string format = bytes + "c13";
+    std::erase(format, '\0');  // a format ends at a zero byte
+    ASSERT_THAT(scripts.run("return struct.unpack(ARGV[1], ARGV[2])", {}, {format, bytes}),
+                ::testing::MatchesRegex("-ERR .*(invalid format option|too short|unfinished string|size|alignment).*"))
+        << i;
   }
 }
 

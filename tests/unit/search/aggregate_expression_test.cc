@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <cstdlib>
 #include <ctime>
 
 #include "node/base/random.h"
@@ -139,7 +140,22 @@ TEST(AggregateExpression, TimeFunctions) {
          {"year(1709214330)", "2024"},
          {"year(-1)", "nil"},
          {"parsetime('1970-01-01 -01:30', '%F %z')", "5400"},
+         {"parsetime('19700102120000', '%Y%m%d')", "86400"},
+         {"parsetime('1970-01-45', '%F')", "nil"},
+         {"parsetime('1970-01-01 10:75', '%F %R')", "nil"},
+         {"parsetime('1970-01-01 EST', '%F %Z')", "nil"},
          {"parsetime('1970-13-01', '%F')", "nil"}});
+}
+
+TEST(AggregateExpression, TimesIgnoreTheTimeZoneOfTheProcess) {
+  const char* const zone = std::getenv("TZ");
+  const std::optional<std::string> before = zone != nullptr ? std::optional<std::string>(zone) : std::nullopt;
+  setenv("TZ", "EST5EDT", 1);
+  tzset();
+  check({{"timefmt(1719841530, '%c %z %Z %s')", "Mon Jul  1 13:45:30 2024 +0000 GMT 1719841530"},
+         {"parsetime('2024-07-01 13:45:30', '%F %T')", "1719841530"}});
+  before ? setenv("TZ", before->c_str(), 1) : unsetenv("TZ");
+  tzset();
 }
 
 TEST(AggregateExpression, TimesAgreeWithTheCLibrary) {
@@ -179,6 +195,7 @@ TEST(AggregateExpression, Errors) {
                                  {"format('%s')", "Not enough"},
                                  {"format('%')", "Unknown format"},
                                  {"timefmt(0, '%')", "not supported"},
+                                 {"timefmt(0, '%Q')", "not supported"},
                                  {"timefmt(0, @long)", "at most 128"},
                                  {"format('%s%s', @long, @long)", "longer than"}};
   for (const auto& [expression, error] : kErrors) EXPECT_THAT(outcome_of(expression), testing::HasSubstr(error));

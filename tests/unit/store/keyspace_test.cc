@@ -261,7 +261,6 @@ TEST_F(OneKeyspace, ExpireCycleErasesExactlyTheDueKeys) {
       if (now > when) expected.insert(name);
     }
     for (const auto& name : expected) expiries.erase(name);
-    size_t rounds = 0;
     Keyspace::ExpireProgress progress;
     do {
       progress = keyspace.expire_cycle(at(now), 500, [&](Slot slot, const Entry& entry) {
@@ -269,7 +268,6 @@ TEST_F(OneKeyspace, ExpireCycleErasesExactlyTheDueKeys) {
         EXPECT_TRUE(got.insert(std::string(entry.key())).second);
       });
       EXPECT_LE(progress.examined, 700u) << "the budget holds, but for the last segment";
-      ++rounds;
     } while (progress.more);
     EXPECT_EQ(got, expected) << now;
     EXPECT_EQ(keyspace.keys_with_expiry(), expiries.size());

@@ -120,7 +120,6 @@ void ModelDriver::expire(int64_t now) {
              .more) {
   }
   std::erase_if(model, [&](const auto& item) { return item.second.expiry && now > *item.second.expiry; });
-  size_t expired = 0;
   for (auto& [key, value] : model) {
     auto* fields = std::get_if<ModelHash>(&value.value);
     if (fields == nullptr) continue;
@@ -129,7 +128,6 @@ void ModelDriver::expire(int64_t now) {
       return expiry != 0 && now > expiry;
     });
     EXPECT_EQ(gone[key].size(), here) << key;
-    expired += here;
   }
   std::erase_if(model, [](const auto& item) {
     const auto* fields = std::get_if<ModelHash>(&item.second.value);

@@ -186,7 +186,7 @@ TEST(SetValueTest, SnapshotsTakeBigSetsInParts) {
   keyspace.begin_snapshot(slots, sink);
   Rng rng(8);
   bool more = true;
-  for (int round = 0; more; ++round) {
+  while (more) {
     more = keyspace.snapshot_step(2000);
     for (int i = 0; i < 30; ++i) {
       const std::string member = "member " + std::to_string(rng.below(10000));

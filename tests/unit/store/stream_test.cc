@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include <chrono>
+#include <ctime>
 #include <map>
 #include <string>
 #include <vector>
@@ -410,9 +410,9 @@ TEST(Stream, ManyConsumersOfAnImageInAnyOrder) {
     image.groups[1].consumers.push_back({.name = std::to_string(i), .seen = {}, .active = {}, .pending = {}});
   }
   Keyspace keyspace(0, 1);
-  const auto begin = std::chrono::steady_clock::now();
+  const std::clock_t begin = std::clock();
   const Stream& stream = stream_of(*extend_stream(keyspace, {key_slot("s"), "s"}, nullptr, std::move(image)).value());
-  EXPECT_LT(std::chrono::steady_clock::now() - begin, std::chrono::seconds(20));  // and not minutes
+  EXPECT_LT(std::clock() - begin, 60 * CLOCKS_PER_SEC);  // of CPU time, and not minutes
   EXPECT_EQ(stream.groups()[0]->name(), "g");
   const auto& consumers = stream.groups()[0]->consumers();
   ASSERT_EQ(consumers.size(), size_t{kConsumers});

@@ -39,11 +39,18 @@ TEST_F(TimeArgument, TakesWhatPeopleAndToolsPrint) {
     EXPECT_EQ(read(text), "2026-05-01T10:20:30.500Z") << text;
 }
 
+TEST_F(TimeArgument, TakesDaysAndBothHalvesOfTheDay) {
+  EXPECT_EQ(read("now-1w2d"), "2026-04-22T11:50:30.000Z");
+  EXPECT_EQ(read("Fri May  1 12:20:30 AM UTC 2026"), "2026-05-01T00:20:30.000Z");
+  EXPECT_EQ(read("Thu Jan  1 01:20:30 PM CET 2026"), "2026-01-01T12:20:30.000Z");
+}
+
 TEST_F(TimeArgument, GuessesNothing) {
   for (const char* text :
        {"2026-05-01T10:20:30", "2026-05-01", "2026-02-30T10:20:30Z", "2026-05-01T25:20:30Z", "2026-05-01T10:20:30 CET",
         "Fri May  1 10:20:30 IST 2026", "2026-05-01T10:20:30Zx", "26-05-01T10:20:30Z", "20260501", "10m", "1 month ago",
-        "10ms ago", "999999w ago", "2026-10-25 02:30:00", "2026-03-29 02:30:00", ""}) {
+        "10ms ago", "999999w ago", "2026-10-25 02:30:00", "2026-03-29 02:30:00", "", "infinite-future",
+        "99999999999-05-01T10:20:30Z"}) {
     EXPECT_TRUE(read(text).starts_with("--at: ")) << text << " gives " << read(text);
   }
 }

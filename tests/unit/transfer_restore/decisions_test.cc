@@ -34,10 +34,10 @@ TEST(RoomCheck, TheDataOfAFullNodeFits) {
 
 TEST(RoomCheck, NothingPassesThatTheNodeWouldRefuse) {
   EXPECT_FALSE(check_room(room_of_64(), {.bytes = 120 * kMiB, .largest_key = 120 * kMiB}));
-  Room earlier = room_of_64();
-  earlier.may_exceed_maxmemory = false;
-  EXPECT_TRUE(check_room(earlier, {.bytes = 60 * kMiB}));
-  EXPECT_FALSE(check_room(earlier, {.bytes = 65 * kMiB}));
+  Room without_info = room_of_64();
+  without_info.may_exceed_maxmemory = false;
+  EXPECT_TRUE(check_room(without_info, {.bytes = 60 * kMiB}));
+  EXPECT_FALSE(check_room(without_info, {.bytes = 65 * kMiB}));
 }
 
 TEST(RoomCheck, AMemoryLimitMustHoldTheCopiesOfTheLongestElement) {
@@ -64,9 +64,9 @@ TEST(RoomCheck, ACloseCallIsTriedOnlyWithoutKeysToLose) {
   const Room limited{.within_memory_limit = 64 * kMiB, .may_exceed_maxmemory = true};
   EXPECT_FALSE(check_room_to_replace(limited, {.bytes = 65 * kMiB}, 0, 0).value());
   EXPECT_FALSE(check_room_to_replace(limited, {.bytes = 65 * kMiB}, 0, 1).has_value());
-  const Room earlier{.maxmemory = 64 * kMiB};
-  EXPECT_FALSE(check_room_to_replace(earlier, {.bytes = 63 * kMiB}, 0, 0).value());
-  EXPECT_FALSE(check_room_to_replace(earlier, {.bytes = 63 * kMiB}, 0, 1).has_value());
+  const Room without_info{.maxmemory = 64 * kMiB};
+  EXPECT_FALSE(check_room_to_replace(without_info, {.bytes = 63 * kMiB}, 0, 0).value());
+  EXPECT_FALSE(check_room_to_replace(without_info, {.bytes = 63 * kMiB}, 0, 1).has_value());
 }
 
 TEST(MissingSlots, OnlyAGapBeyondChanceCounts) {

@@ -119,7 +119,9 @@ groups:
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: {{ $value }} primaries have no replica in sync'
           description: *describe
       - alert: GucchoOneCopy
-        expr: max by (namespace, cluster, pod) (guccho_acknowledge_copies == 1 and guccho_slots_owned > 0)
+        expr: >-
+          max by (namespace, cluster, pod)
+          (guccho_acknowledge_copies == 1 and guccho_slots_owned > 0 and redis_cluster_known_nodes > redis_cluster_size)
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -180,11 +182,11 @@ groups:
           dashboard_url: /d/guccho-cluster?viewPanel=21&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: the clocks of its nodes differ'
           description: *describe
-      # A full node is healthy while it can evict. A node of an older release reports maxmemory alone.
+      # A full node is healthy while it can evict.
       - alert: GucchoMemoryNearLimit
         expr: >-
           max by (namespace, cluster, pod)
-          (redis_memory_used_bytes / (guccho_memory_data_limit_bytes > 0 or redis_memory_max_bytes > 0)) > 0.9
+          (redis_memory_used_bytes / (guccho_memory_data_limit_bytes > 0)) > 0.9
           and on (namespace, pod) guccho_slots_owned > 0
           unless on (namespace, pod) redis_instance_info{maxmemory_policy=~"allkeys-.*"}
           unless on (namespace, pod) (redis_instance_info{maxmemory_policy=~"volatile-.*"} and on (namespace, pod)

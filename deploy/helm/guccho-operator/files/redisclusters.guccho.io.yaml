@@ -64,11 +64,6 @@ spec:
                   message: the nodes use the clients' ports too, so tls.plaintext Refuse needs nodeTLS All
                   fieldPath: .nodeTLS
                 - rule: >-
-                    !has(self.durability) || self.durability.acknowledge != 'replica' ||
-                    (self.replicasPerPrimary > 0 && self.primaries + self.replicasPerPrimary > 2)
-                  message: acknowledge replica needs replicas and at least three nodes. Add some, or use acknowledge primary
-                  fieldPath: .durability.acknowledge
-                - rule: >-
                     !has(self.hibernate) || !self.hibernate ||
                     (self.persistence.mode != 'none' && has(self.persistence.storage.size))
                   message: the keys would end with the pods. First set persistence.mode and persistence.storage.size
@@ -180,8 +175,8 @@ spec:
                       description: >-
                         What a node keeps on its storage. none: a node that restarts gets its keys from a replica, and
                         a shard that loses all its nodes at once loses its keys. snapshot: a snapshot file, saved from
-                        time to time and before an orderly end. log: the append-only file, synced each second unless
-                        config.appendfsync says otherwise.
+                        time to time and before an orderly end. log: the append-only file, which is synced before each
+                        reply unless an in-sync replica runs on another machine. A new cluster of `guccho up` gets log.
                     storage:
                       description: The PVC of each node.
                       type: object
@@ -292,8 +287,8 @@ spec:
                   enum: [None, Bus, All]
                   description: >-
                     The links between nodes that use mutual TLS by the cluster's own CA. All adds replication,
-                    forwarding and slot moves to the bus. Without it: All with tls, else Bus for a new cluster on
-                    Kubernetes, else None.
+                    forwarding and slot moves to the bus. Clients need no TLS for it. Without it: All with tls,
+                    else the default when the cluster was made. That is All on Kubernetes, and None for guccho up.
                 tls:
                   type: object
                   description: Clients use TLS on both ports. Without secretName the operator issues the certificate.
@@ -625,26 +620,28 @@ spec:
                       description: >-
                         true: the pods of all shards are spread over Nodes and zones, and the operator moves a
                         replica's pod when that takes a majority of the voters off one Node. A change restarts the
-                        pods. Without it: status.spread, which is true unless the first release made the cluster.
+                        pods. Without it: status.spread, which is true for a new cluster.
                 durability:
                   description: When a write counts as done. A change restarts no pod.
                   type: object
                   properties:
                     acknowledge:
                       type: string
-                      enum: [primary, replica]
-                      default: primary
+                      enum: [auto, primary, replica]
                       description: >-
                         With replica, a reply waits until each replica that can be elected has the write, so a failover
-                        loses no acknowledged write.
+                        loses no acknowledged write. With primary, it waits for no replica. Without it: auto, which
+                        means replica unless a member runs Redis, Valkey or a release without that mode.
                     linearizableReads:
                       type: boolean
                       description: >-
-                        true: a read is never stale, at the cost of a round trip to the replicas. It needs acknowledge
-                        replica.
+                        true: no read is stale, even in a forced failover, at the cost of a round trip to the replicas.
+                        It needs acknowledge auto or replica.
                   x-kubernetes-validations:
-                    - rule: "!has(self.linearizableReads) || !self.linearizableReads || self.acknowledge == 'replica'"
-                      message: linearizableReads needs acknowledge replica
+                    - rule: >-
+                        !has(self.linearizableReads) || !self.linearizableReads || !has(self.acknowledge) ||
+                        self.acknowledge != 'primary'
+                      message: linearizableReads needs acknowledge auto or replica
                 slotMoves:
                   description: How slots move in a scaling or a rebalance. A change restarts no pod.
                   type: object
@@ -846,7 +843,7 @@ spec:
                     setByClients:
                       type: array
                       items: {type: string}
-                      description: Up to 100 directives and users that clients have set through the router port. New pods get them too.
+                      description: Up to 100 directives and users that clients have set through the router port. Each node saves them.
                     listeners:
                       type: object
                       additionalProperties: {type: string}
@@ -1067,8 +1064,8 @@ spec:
                       zone: {type: string, description: The zone of its Node.}
                       slots: {type: string, description: The ranges that it owns.}
                       inSync: {type: boolean, description: It has the data of its shard.}
-                      copies: {type: integer, format: int32, description: 'With acknowledge replica: a primary and its in-sync replicas.'}
-                      member: {type: boolean, description: 'With acknowledge replica: it is an in-sync replica, which has each acknowledged write.'}
+                      copies: {type: integer, format: int32, description: 'A primary and its in-sync replicas.'}
+                      member: {type: boolean, description: 'It is an in-sync replica, which has each acknowledged write.'}
                       generation: {type: integer, format: int64, description: Names the data that it holds.}
                       # The node's last run and where that was: what a proof of its end is about.
                       run: {type: string, description: Names its last process.}

@@ -53,7 +53,7 @@ Steps settle_prepared(Job& job, LockId id, const locks::Lock& lock) {
   const std::optional<locks::Decision> answer = decision_in(question);
   locks::Decision decision = answer.value_or(kUnknown);
   // A cache must not wait for a person.
-  const bool may_guess = answer && job.worker.config().acknowledge == config::Acknowledge::kPrimary;
+  const bool may_guess = answer && !job.view().acknowledges_replica;
   if (decision == kUnknown && (lock.prepared->order || may_guess)) {
     decision = lock.prepared->order.value_or(kAborted);
     log::warning("Transaction {} is {} here, since {}", lock.prepared->decider.lock,
@@ -93,10 +93,10 @@ using Named = std::map<NodeId, std::set<LockId>>;
 Steps collect_ids(Job& job, std::vector<Call>& calls, Named& named) {
   co_await job.at_nodes(calls, job.worker.config().router_max_wait);
   for (const Call& call : calls) {
-    // A node of release 0.2.0 does not know the question, and has no such ID.
+    // Another server does not know the question, and has no such ID.
     const cluster::NodeView* node = job.view().find(call.node);
-    const bool is_older = call.state == Call::State::kDone && node != nullptr && node->version.lacks_healing();
-    if (!call.ok() && !is_older) continue;
+    const bool is_other_server = call.state == Call::State::kDone && node != nullptr && node->is_other_server();
+    if (!call.ok() && !is_other_server) continue;
     std::set<LockId>& ids = named[call.node];
     for (resp::Elements each(call.reply); each.left() != 0;)
       ids.insert(static_cast<LockId>(resp::integer_of(each.next())));
@@ -183,7 +183,7 @@ Steps LockRecovery::survey_all(Job& job) {
       locks.with_state([](const auto& state) { return state.tentative.empty() ? state.grants : 0; });
   std::set<Slot> slots;
   for (const Slot slot : job.worker.routes().shard_slots) {
-    if (!job.view().owns(slot) && !job.view().owner_of(slot)->version.lacks_healing()) slots.insert(slot);
+    if (!job.view().owns(slot) && !job.view().owner_of(slot)->is_other_server()) slots.insert(slot);
   }
   std::vector<Call> calls = questions_about_prepares(job, slots);
   co_await job.at_nodes(calls, job.worker.config().router_max_wait);

@@ -136,13 +136,14 @@ Steps Span::run_unlocked(const Body& body) {
 
 // ---- commands ----
 
+// A span has no time until it holds all its locks. The steps before that run no command, and tell the time 0.
 commands::Part Span::part_for(const Group& group, Part::Step step, Part::Need need) const {
   return {.step = step,
           .need = need,
           .lock = group.lock,
           .number = group.parts,
           .coordinator = job.view().self().id,
-          .clock = clock_ + group.clock_skew};
+          .clock = clock_ == UnixMillis() ? clock_ : clock_ + group.clock_skew};
 }
 
 commands::Part Span::check_of_watch() const {

@@ -25,12 +25,12 @@ namespace guccho::runtime {
 using Words = std::span<const std::string_view>;
 
 inline bool may_span_primaries(const WorkerState& worker) {
-  return worker.config().router_span_primaries && worker.routes().commits;
+  return worker.config().router_span_primaries && !worker.routes().has_other_server;
 }
 
 // Whether single commands take part in the locks: see the directive router-atomic-commands.
 inline bool isolates_commands(const WorkerState& worker) {
-  return worker.config().router_atomic_commands && worker.config().router_span_primaries && worker.routes().isolates;
+  return worker.config().router_atomic_commands && may_span_primaries(worker);
 }
 
 class Span {
@@ -79,7 +79,7 @@ class Span {
   // Takes the primary lock of each owner, or ends the attempt. The next attempt takes those locks first. Further slots
   // then need no round trip.
   Steps extend_to_all();
-  // False: extend_to_all() would fail for an older member, or for a shard that is down.
+  // False: extend_to_all() would fail for a member of another server, or for a shard that is down.
   bool can_lock_all() const;
   bool holds_all() const { return covered_slots_ == kSlotCount; }
   // KEYS or SCAN has listed these keys, which tells the reply to their deletion.

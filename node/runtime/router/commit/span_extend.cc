@@ -9,7 +9,7 @@ namespace guccho::runtime {
 // Makes the group if the owner has none. Returns nullopt after ending the attempt.
 std::optional<size_t> Span::group_at_owner(Slot slot) {
   const cluster::NodeView* owner = Route(slot).next_node(job.view());
-  if (owner != nullptr && job.worker.routes().commits) {
+  if (owner != nullptr && !job.worker.routes().has_other_server) {
     const auto found = std::ranges::find(groups_, owner->id, &Group::node);
     if (found != groups_.end()) return found - groups_.begin();
     if (!holds_all()) {
@@ -66,13 +66,12 @@ Steps Span::extend(Words keys) {
   }
   if (is_good() || cause_ != Cause::kConflict || ++conflicts_ < kMostConflicts) co_return;
   // Its keys differ each time, so only the locks of all slots let it end.
-  wants_all_ = job.worker.routes().isolates;
-  for (Slot slot; !wants_all_ && slot.value < kSlotCount; ++slot.value) need(slot, commands::flags_of(kept));
+  wants_all_ = true;
 }
 
 bool Span::can_lock_all() const {
   const RouteTable& routes = job.worker.routes();
-  return routes.isolates && job.view().slots->assigned == kSlotCount &&
+  return !routes.has_other_server && job.view().slots->assigned == kSlotCount &&
          std::ranges::all_of(routes.shard_slots, [&](Slot slot) { return is_reachable(*job.view().owner_of(slot)); });
 }
 

@@ -22,15 +22,12 @@ namespace {
 // Synchronised clocks differ by less. They keep the copies, and one time for all owners.
 constexpr Millis kIgnoredSkew{20};
 
-// The job's request has the words of the step.
-Steps send_unlock(Job& job) {
-  const Part part = *commands::parse_part(decode(job.request));
-  Call call = step_at_owner(job.slot, part);
+Steps send_step(Job& job, Call call) {
   co_await job.at_owner(call);
 }
 
 bool forbids_locks(const Call& refused) {
-  if (read_refusal(refused.reply).kind == RefusalKind::kAsk || refused.reply.contains(commands::kOlderMember))
+  if (read_refusal(refused.reply).kind == RefusalKind::kAsk || refused.reply.contains(commands::kOtherServer))
     return true;
   return refused.state == Call::State::kDone &&
          (!refused.marked || without_abort(resp::text_of(refused.reply)).starts_with("NOPERM"));
@@ -40,7 +37,6 @@ bool forbids_locks(const Call& refused) {
 
 // A shard keeps its ID through a failover, so all coordinators lock in one order.
 bool Span::form_groups(std::string& obstacle) {
-  wants_all_ = wants_all_ && job.worker.routes().isolates;
   if (wants_all_) {
     for (const Slot slot : job.worker.routes().shard_slots) need(slot, 0);
   }
@@ -49,7 +45,7 @@ bool Span::form_groups(std::string& obstacle) {
   for (const auto& [slot, need] : needs_) {
     Route route(slot);
     const cluster::NodeView* owner = route.next_node(job.view());
-    if (owner == nullptr || !owner->version.is_known()) {
+    if (owner == nullptr || !owner->is_guccho()) {
       obstacle = route.failure(job.view());
       return false;
     }
@@ -110,9 +106,8 @@ void Span::take_grant(Group& group, const Call& call) {
     group.memory_refusal = memory_refusal;
   }
   const std::string_view copies = grant.next();
-  // Release 0.3.0 tells no time. A lock keeps the skew of its first grant, so that its time stands still.
-  if (const std::string_view time = grant.next(); !time.empty() && group.asked_at != UnixMillis()) {
-    const UnixMillis theirs{Millis(resp::integer_of(time))};
+  // A lock keeps the skew of its first grant, so that its time stands still.
+  if (const UnixMillis theirs{Millis(resp::integer_of(grant.next()))}; group.asked_at != UnixMillis()) {
     const UnixMillis now = wall_now();
     const bool differs = std::chrono::abs(proven_skew(theirs, std::exchange(group.asked_at, {}), now)) > kIgnoredSkew;
     group.clock_skew = differs ? theirs - now : Millis(0);
@@ -139,10 +134,8 @@ void Span::forget_lock(Group& group) {
 
 void Span::unlock(Group& group) {
   if (group.lock == 0) return;
-  const std::vector<std::string> words = commands::words_of(part_for(group, Part::Step::kUnlock, Part::Need::kRead));
-  Job& unlocker = job.jobs.start(send_unlock, nullptr, 0);
-  unlocker.slot = group.slots.front();
-  unlocker.request = encode(std::vector<std::string_view>(words.begin(), words.end()));
+  Call call = step_at_owner(group.slots.front(), part_for(group, Part::Step::kUnlock, Part::Need::kRead));
+  job.jobs.start([&call](Job& own) { return send_step(own, std::move(call)); }, nullptr, 0).slot = group.slots.front();
   forget_lock(group);
 }
 
@@ -235,9 +228,9 @@ bool Span::needs_shard_given_up() const {
 Steps Span::lock() {
   std::string obstacle;
   for (uint32_t pauses = 0; is_good(); ++pauses) {
-    if (!job.worker.routes().commits) {
+    if (job.worker.routes().has_other_server) {
       cannot_lock_ = has_fallback;
-      co_return give_up(Cause::kRefused, commands::kOlderMember);
+      co_return give_up(Cause::kRefused, commands::kOtherServer);
     }
     bool may_begin = form_groups(obstacle);
     bool is_held = false;

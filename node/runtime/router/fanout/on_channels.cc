@@ -23,7 +23,7 @@ int64_t sum_of_counts(std::span<const Call> calls) {
 
 void ask_older_nodes(const Job& job, std::span<Call> calls, const std::string& request) {
   for (Call& call : calls) {
-    if (job.view().find(call.node)->is_older()) call.message.request = request;
+    if (job.view().find(call.node)->is_other_server()) call.message.request = request;
   }
 }
 
@@ -65,7 +65,7 @@ Steps count_subscribers(Job& job) {
   job.answer(out.view());
 }
 
-// A pattern counts once, wherever its subscribers are. An older node only tells how many it has.
+// A pattern counts once, wherever its subscribers are. Another server only tells how many it has.
 Steps count_patterns(Job& job) {
   std::vector<Call> calls = for_other_nodes(job, encode({"CLUSTER", "ROUTER", "PATTERNS"}));
   ask_older_nodes(job, calls, job.request);

@@ -42,8 +42,7 @@ std::string page_failure(const Job& job, const Call& call) {
   if (!call.ok()) return job.failure(call);
   if (call.marked) return {};
   return fmt::format(
-      "ERR SCAN cannot walk {} from the router port: it is not Guccho or is an earlier version, or the "
-      "router's user lacks +cluster|router",
+      "ERR SCAN cannot walk {} from the router port: it is not Guccho, or the router's user lacks +cluster|router",
       name_of(job.view(), call.node));
 }
 
@@ -87,7 +86,7 @@ size_t count_option(std::span<const std::string_view> args) {
   return count;
 }
 
-// Older nodes have cursors of their own.
+// Other servers have cursors of their own.
 Steps ask_each_for_keys(Job& job, Walk& walk) {
   std::vector<Call> calls = for_each_shard(job, job.call_of_command(Slot()).message);
   co_await job.at_owners(calls);
@@ -119,7 +118,7 @@ Steps scan(Job& job) {
 // In pages, so that no node stands still for it.
 Steps keys(Job& job) {
   Walk walk{.request = {"SCAN", "", "MATCH", job.args[1], "COUNT", "10000"}};
-  const bool in_pages = !job.worker.routes().has_older;
+  const bool in_pages = !job.worker.routes().has_other_server;
   if (!in_pages) co_await ask_each_for_keys(job, walk);
   MemoryReservation found(MemoryUse::kRouter);
   for (bool more = in_pages; more; more = walk.cursor != 0 && walk.error.empty()) {

@@ -33,8 +33,8 @@ Steps script_exists(Job& job) {
   const std::string own = job.run_here(*job.spec, job.args);
   if (!own.contains(":0")) co_return job.answer(own);
   std::vector<Call> calls = for_other_nodes(job, job.request);
-  // An older node cannot hand its scripts out.
-  std::erase_if(calls, [&](const Call& call) { return job.view().find(call.node)->is_older(); });
+  // Another server cannot hand its scripts out.
+  std::erase_if(calls, [&](const Call& call) { return job.view().find(call.node)->is_other_server(); });
   co_await job.at_nodes(calls, kNodePatience);
   std::vector<resp::Elements> answers(1, resp::Elements(own));
   for (const Call& call : calls) answers.emplace_back(call.reply);

@@ -1,36 +1,28 @@
-// CONFIG SET and changes of users, at all nodes. This node tries each change on a copy first, so that no node takes a
-// part of a wrong command, and no change locks the nodes out of each other.
+// CONFIG SET and changes of users, for all nodes. This node tries each change on a copy first, so that no change locks
+// the nodes out of each other. Its handler then makes the change a shared setting, which the bus brings to the members.
+// So a crash leaves the change at all of them or at none. Only Redis, Valkey and 0.5.0 get the command itself.
 #include <fmt/core.h>
 
 #include <algorithm>
 
-#include "node/commands/permission.h"
 #include "node/config/directives.h"
 #include "node/config/edit.h"
 #include "node/net/peer_login.h"
 #include "node/runtime/router/fanout/procedures.h"
 #include "node/runtime/router/fanout/settings_copier.h"
+#include "node/runtime/state/setting_rules.h"
 
 namespace guccho::runtime::procedures {
 
 namespace {
 
-// Its value is an address, a file, a rank or a limit of the machine, which differ from node to node.
-bool is_about_one_node(const config::Directive& directive) {
-  constexpr std::string_view kBeginnings[] = {
-      "availability-zone", "bind",        "cluster-announce-",  "memory-limit",         "port", "replica-announce",
-      "replica-priority",  "router-port", "router-reader-port", "router-sentinel-port", "tls-"};
-  return directive.has(config::kProtected) ||
-         std::ranges::any_of(kBeginnings, [&](std::string_view text) { return directive.name.starts_with(text); });
-}
-
-// CONFIG SET with the directives that another node gets. An older one has no router.
-std::vector<std::string_view> shared_part(std::span<const std::string_view> args, bool for_older) {
+// CONFIG SET with the directives that another node gets. Another server has no router.
+std::vector<std::string_view> shared_part(std::span<const std::string_view> args, bool for_other_server) {
   std::vector<std::string_view> request = {"CONFIG", "SET"};
   for (size_t i = 2; i + 1 < args.size(); i += 2) {
     const config::Directive* directive = config::find_directive(args[i]);
     if (directive == nullptr || is_about_one_node(*directive)) continue;
-    if (!for_older || !directive->name.starts_with("router-"))
+    if (!for_other_server || !directive->name.starts_with("router-"))
       request.insert(request.end(), {directive->name, args[i + 1]});
   }
   return request;
@@ -91,42 +83,69 @@ std::string lockout(const Job& job, const config::Config& config, const acl::Use
       after.user);
 }
 
-Result<config::Config> config_after(const config::Config& config, std::span<const std::string_view> args) {
-  std::vector<std::pair<std::string_view, std::string_view>> pairs;
-  for (size_t i = 2; i + 1 < args.size(); i += 2) pairs.emplace_back(args[i], args[i + 1]);
-  return config::set(config, pairs, false);
+// The error is a whole reply.
+Result<SettingChange> checked_change(const Job& job) {
+  const config::Config& config = job.worker.config();
+  const auto users = job.worker.node().users.current();
+  Result<SettingChange> change = try_change(*job.spec, job.args, config, *users);
+  if (!change) return change;
+  if (const Status allowed = check_owners(*change, config, *users, true); !allowed) return fail(allowed.error().text);
+  const std::string error = job.worker.routes().is_alone ? "" : lockout(job, change->config, change->users);
+  return error.empty() ? std::move(change) : fail(error);
 }
 
-Result<acl::Users> users_after(WorkerState& worker, const commands::CommandSpec& spec,
-                               std::span<const std::string_view> args) {
-  acl::Users users = *worker.node().users.current();
-  if (spec.fanout == commands::Fanout::kDeleteUsers) {
-    for (const std::string_view name : args.subspan(2)) users.remove(name);
-  } else if (Status s = users.set(commands::acl_rules(worker.config()), args[2], args.subspan(3)); !s) {
-    return fail("ERR " + s.error().text);
+using Receipts = std::vector<SharedSettings::Receipt>;
+
+// A frozen member is suspected within the node timeout, and the wait for it ends then.
+Steps wait_until_saved(Job& job, settings::Sequence change) {
+  SharedSettings& shared = job.worker.node().shared_settings;
+  const config::Config& config = job.worker.config();
+  const Instant began = job.upstreams.now();
+  const Instant deadline = began + config.router_max_wait + 2 * config.cluster_node_timeout;
+  const auto has_change = [change](const SharedSettings::Receipt& receipt) { return receipt.through >= change; };
+  while (job.upstreams.now() < deadline) {
+    shared.watch_progress([&worker = job.worker, &jobs = job.jobs] { worker.post([&jobs] { jobs.wake_sleepers(); }); });
+    const SharedSettings::Progress progress = shared.progress();
+    // The error may be that of an earlier attempt.
+    const bool has_failed = !progress.save_error.empty() && job.upstreams.now() - began >= kNodePatience;
+    if (progress.saved >= change ? std::ranges::all_of(shared.receipts(), has_change) : has_failed) co_return;
+    co_await job.sleep();
   }
-  return users;
 }
 
-std::vector<SharedSetting> directives_to_share(const config::Config& after, std::span<const std::string_view> args) {
-  std::vector<SharedSetting> shared;
-  for (size_t i = 2; i + 1 < args.size(); i += 2) {
-    const config::Directive& directive = *config::find_directive(args[i]);
-    if (is_copied_to_new_nodes(directive))
-      shared.push_back({.name = std::string(directive.name), .value = directive.print(directive, after)});
+// Returns a failed call for each member that is not suspected and lacks the change.
+std::vector<Call> missing_receipts(const Receipts& before, const Receipts& after, settings::Sequence change) {
+  std::vector<Call> missing;
+  for (const SharedSettings::Receipt& receipt : after) {
+    const auto earlier = std::ranges::find(before, receipt.member, &SharedSettings::Receipt::member);
+    const bool has_refused =
+        receipt.refusals != 0 && (earlier == before.end() || earlier->refusals != receipt.refusals);
+    if (receipt.through >= change && !has_refused) continue;
+    missing.push_back({.reply = has_refused ? "-it cannot apply the change yet, see SettingRefused in its log\r\n"
+                                            : "-it has not confirmed the change yet\r\n",
+                       .node = receipt.member});
   }
-  return shared;
+  return missing;
 }
 
-std::vector<SharedSetting> users_to_share(const acl::Users& after, const commands::CommandSpec& spec,
-                                          std::span<const std::string_view> args) {
-  std::vector<SharedSetting> shared;
-  for (const std::string_view name : spec.fanout == commands::Fanout::kSetUser ? args.subspan(2, 1) : args.subspan(2)) {
-    const acl::UserRef user = after.find(name);
-    shared.push_back(
-        {.name = std::string(SharedSetting::kUserPrefix).append(name), .value = user ? user->describe() : ""});
+// `calls` are those for the other nodes. `needs_all` says that a failed node matters too.
+Steps change_everywhere(Job& job, std::vector<Call> calls, std::vector<std::string> settings, bool needs_all) {
+  std::erase_if(calls, [&job](const Call& call) { return job.view().find(call.node)->version.shares_settings(); });
+  SharedSettings& shared = job.worker.node().shared_settings;
+  const Receipts before = shared.receipts();
+  co_await others_then_here(job, calls, std::nullopt);
+  if (!calls.back().ok()) co_return answer_order(job, calls, needs_all);
+  job.outlives_client = true;
+  const settings::Sequence change = shared.read([](const settings::Table& table) { return table.head(); });
+  co_await tell_last_release(job, calls, settings);
+  co_await wait_until_saved(job, change);
+  if (const SharedSettings::Progress progress = shared.progress(); progress.saved < change) {
+    co_return job.fail("ERR SettingsNotSaved: it is in force, but may end with a restart: " +
+                       (progress.save_error.empty() ? "the disk is slow" : progress.save_error));
   }
-  return shared;
+  std::vector<Call> missing = missing_receipts(before, shared.receipts(), change);
+  std::ranges::move(calls, std::back_inserter(missing));
+  answer_order(job, missing, needs_all);
 }
 
 }  // namespace
@@ -135,59 +154,30 @@ bool sets_shared_directive(std::span<const std::string_view> args) {
   return args.size() % 2 == 0 && shared_part(args, false).size() > 2;
 }
 
-// A node that lacks the nodes' login cannot ask for it, and other secrets should not pass through further commands.
-// A node that has started without its files would overwrite them as soon as it saves.
-bool is_copied_to_new_nodes(const config::Directive& directive) {
-  constexpr std::string_view kOthers[] = {"masteruser", "appendonly", "save"};
-  return !is_about_one_node(directive) && !directive.has(config::kSensitive) &&
-         std::ranges::count(kOthers, directive.name) == 0;
-}
-
 Steps config_set(Job& job) {
-  let_masterauth_follow(job);
-  const Result<config::Config> changed = config_after(job.worker.config(), job.args);
-  if (!changed) co_return job.fail(changed.error().text);
-  acl::Users users = *job.worker.node().users.current();
-  if (changed->requirepass != job.worker.config().requirepass) {
-    users.set_default_password(commands::acl_rules(*changed), changed->requirepass);
-  }
-  if (const std::string error = lockout(job, *changed, users); !error.empty()) co_return job.fail(error);
-
+  const bool is_alone = job.worker.routes().is_alone;
+  // Only a node alone can change it, and the other nodes must not take the rest of a command that fails here.
+  if (!is_alone && value_for(job.args, "cluster-enabled"))
+    co_return job.fail(config::set_failed("cluster-enabled", "can't set immutable config"));
+  if (!is_alone) let_masterauth_follow(job);
+  Result<SettingChange> change = checked_change(job);
+  if (!change) co_return job.fail(change.error().text);
   std::vector<Call> calls = for_other_nodes(job, {});
   for (Call& call : calls) {
-    const std::vector<std::string_view> part = shared_part(job.args, job.view().find(call.node)->is_older());
+    const std::vector<std::string_view> part = shared_part(job.args, job.view().find(call.node)->is_other_server());
     if (part.size() > 2) call.message.request = encode(part);
   }
   std::erase_if(calls, [](const Call& call) { return call.message.request.empty(); });
-  co_await others_then_here(job, calls, std::nullopt);
-  job.outlives_client = true;
-  co_await share_settings(job, calls, directives_to_share(*changed, job.args));
   // A failed node that comes back with its old password cannot log in.
-  answer_order(job, calls, value_for(job.args, "requirepass") || value_for(job.args, "masterauth"));
+  const bool needs_all = value_for(job.args, "requirepass") || value_for(job.args, "masterauth");
+  co_await change_everywhere(job, std::move(calls), std::move(change->settings), needs_all);
 }
 
+// A failed node may come back with the users that it had.
 Steps change_users(Job& job) {
-  const Result<acl::Users> users = users_after(job.worker, *job.spec, job.args);
-  if (!users) co_return job.fail(users.error().text);
-  if (const std::string error = lockout(job, job.worker.config(), *users); !error.empty()) co_return job.fail(error);
-  std::vector<Call> calls = for_other_nodes(job, job.request);
-  co_await others_then_here(job, calls, std::nullopt);
-  job.outlives_client = true;
-  co_await share_settings(job, calls, users_to_share(*users, *job.spec, job.args));
-  // A failed node may come back with the users that it had.
-  answer_order(job, calls, true);
-}
-
-void note_settings_of_lone_node(WorkerState& worker, const commands::CommandSpec& spec,
-                                std::span<const std::string_view> args) {
-  using commands::Fanout;
-  std::vector<SharedSetting> shared;
-  if (spec.fanout == Fanout::kSetConfig) {
-    if (const auto config = config_after(worker.config(), args)) shared = directives_to_share(*config, args);
-  } else if (spec.fanout == Fanout::kSetUser || spec.fanout == Fanout::kDeleteUsers) {
-    if (const auto users = users_after(worker, spec, args)) shared = users_to_share(*users, spec, args);
-  }
-  if (!shared.empty()) worker.node().shared_settings.add_newest(shared, worker.now());
+  Result<SettingChange> change = checked_change(job);
+  if (!change) co_return job.fail(change.error().text);
+  co_await change_everywhere(job, for_other_nodes(job, job.request), std::move(change->settings), true);
 }
 
 }  // namespace guccho::runtime::procedures

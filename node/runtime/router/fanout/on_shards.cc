@@ -21,7 +21,7 @@ struct ShardSize {
 // the count of slots shows.
 Steps count_keys(Job& job, std::vector<ShardSize>& sizes) {
   for (;;) {
-    const bool plain = job.worker.routes().has_older;
+    const bool plain = job.worker.routes().has_other_server;
     const Message question{.request = plain ? encode({"DBSIZE"}) : encode({"CLUSTER", "ROUTER", "SIZE"})};
     std::vector<Call> calls = for_each_shard(job, question);
     co_await job.at_owners(calls);
@@ -93,12 +93,24 @@ Steps await_replicas(Job& job) {
 std::vector<NodeId> nodes_written_to(Job& job) {
   const Connection::Routed& routed = job.client->routed;
   std::set<NodeId> nodes;
-  for (const uint32_t number : routed.wrote_at) nodes.insert(job.upstreams.node_of(number));
+  for (const auto& written : routed.wrote_at) nodes.insert(job.upstreams.node_of(written.node));
   if (routed.wrote_here || job.client->wrote) nodes.insert(job.view().self().id);
   if (nodes.empty() && !routed.lost_writes) {
     for (const Slot slot : job.worker.routes().shard_slots) nodes.insert(job.view().owner_of(slot)->id);
   }
   return {nodes.begin(), nodes.end()};
+}
+
+// True if a primary that the client wrote to has restarted since, or was replaced and has become a primary again.
+bool has_other_data_since_write(const Job& job) {
+  const Connection& c = *job.client;
+  const auto has_other_data = [&job](const Connection::Routed::Written& written) {
+    const cluster::NodeView* node = job.view().find(job.upstreams.node_of(written.node));
+    return node != nullptr && written.generation != DataGeneration() &&
+           node->generation.generation != written.generation;
+  };
+  return (c.routed.wrote_here && c.written_in_term != job.worker.node().term()) ||
+         std::ranges::any_of(c.routed.wrote_at, has_other_data);
 }
 
 }  // namespace
@@ -167,12 +179,12 @@ Steps wait(Job& job) {
   std::vector<Call> calls;
   for (const NodeId& id : nodes_written_to(job)) {
     const cluster::NodeView* node = job.view().find(id);
-    // An older node waits for what this connection has seen, which an administrator's command moves to the log's end.
-    const std::string preface = node != nullptr && node->is_older() ? encode({"SLOWLOG", "LEN"}) : "";
+    // Another server waits for what this connection has seen, which an administrator's command moves to the log's end.
+    const std::string preface = node != nullptr && node->is_other_server() ? encode({"SLOWLOG", "LEN"}) : "";
     calls.push_back({.message = {.request = job.request}, .preface = preface, .alone = true, .node = id});
   }
   co_await job.at_nodes(calls, std::nullopt);
-  bool lost = calls.empty();
+  bool lost = calls.empty() || has_other_data_since_write(job);
   int64_t in_file = INT64_MAX;
   int64_t replicas = INT64_MAX;
   for (const Call& call : calls) {
@@ -186,7 +198,8 @@ Steps wait(Job& job) {
   }
   if (lost) in_file = replicas = 0;
   if (lost || replicas != 0) {
-    job.client->note_logged(job.worker.node().log.head());
+    job.client->note_logged(job.worker.node().log.head(), job.worker.node().term());
+    job.client->has_waited = true;
     job.client->routed = {.lost_writes = lost};
   }
   job.spec->fanout == commands::Fanout::kWaitForReplicas

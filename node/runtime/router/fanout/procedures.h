@@ -1,7 +1,6 @@
 // The jobs of commands that ask all nodes or all primaries. router.cc says which command gets which.
 #pragma once
 
-#include "node/config/directives.h"
 #include "node/runtime/router/forwarding/job.h"
 
 namespace guccho::runtime::procedures {
@@ -46,12 +45,8 @@ Steps lastsave(Job& job);
 Steps config_set(Job& job);
 // Whether a directive of this CONFIG SET is not about one node's address or files, and so goes to all nodes.
 bool sets_shared_directive(std::span<const std::string_view> args);
-bool is_copied_to_new_nodes(const config::Directive& directive);
 // ACL SETUSER and DELUSER.
 Steps change_users(Job& job);
-// Before any command that a node without peers runs. A setting that then fails is not in effect, so no node gets it.
-void note_settings_of_lone_node(WorkerState& worker, const commands::CommandSpec& spec,
-                                std::span<const std::string_view> args);
 
 // ---- on_clients.cc ----
 Steps list_clients(Job& job);

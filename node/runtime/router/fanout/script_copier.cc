@@ -74,7 +74,7 @@ Steps ScriptCopier::copy(Job& job) {
   constexpr size_t kMostScripts = 1000;
   const cluster::NodeView* primary = other_primary(job.view());
   if (primary == nullptr) co_return end(false);
-  const bool shows_scripts = !primary->is_older();
+  const bool shows_scripts = !primary->is_other_server();
   Call source{.purpose = Purpose::kQuestions, .alone = true, .node = primary->id};
   bool done = false;
   co_await copy_libraries(job, source, done);

@@ -1,55 +1,30 @@
-// The node applies a setting by an ordinary command to itself.
+// Both directions use CLUSTER ROUTER SETTINGS.
 #include "node/runtime/router/fanout/settings_copier.h"
 
-#include <algorithm>
-#include <ranges>
-
-#include "node/base/clock.h"
-#include "node/base/log.h"
-#include "node/config/directives.h"
-#include "node/resp/reply_reader.h"
 #include "node/runtime/router/fanout/procedures.h"
+#include "node/runtime/state/setting_rules.h"
 
 namespace guccho::runtime {
 namespace {
 
-bool knows_shared_settings(const cluster::NodeView& node) {
-  const bus::Release& release = node.version.release;
-  return node.version.is_guccho() && (release.major > 0 || release.minor >= 5);
-}
-
-std::string request_for_user(std::string_view user, std::string_view rules) {
-  if (rules.empty()) return encode({"ACL", "DELUSER", user});
-  std::vector<std::string_view> words = {"ACL", "SETUSER", user, "reset"};
-  for (const auto word : std::views::split(rules, ' ')) words.emplace_back(word.begin(), word.end());
-  return encode(words);
-}
-
-// Empty: the node keeps what it has. A directive that its own configuration sets stays, as after one server's restart.
-std::string request_to_apply(const SharedSetting& setting, const std::optional<SharedSetting>& known,
-                             const config::Config& config) {
-  static const config::Config defaults;
-  if (setting.is_ruled_by_resource(config)) return {};
-  if (const auto user = setting.user()) return request_for_user(*user, setting.value);
-  const config::Directive* directive = config::find_directive(setting.name);
-  if (directive == nullptr || !procedures::is_copied_to_new_nodes(*directive)) return {};
-  const std::string present = directive->print(*directive, config);
-  const bool is_own = present != directive->print(*directive, defaults) && (!known || present != known->value);
-  return is_own || present == setting.value ? "" : encode({"CONFIG", "SET", setting.name, setting.value});
+bool runs_last_release(const cluster::NodeView* node) {
+  return node != nullptr && node->is_guccho() && !node->version.shares_settings();
 }
 
 }  // namespace
 
-Steps share_settings(Job& job, std::span<const Call> calls, std::vector<SharedSetting> settings) {
-  if (settings.empty() || std::ranges::none_of(calls, &Call::ok)) co_return;
-  job.worker.node().shared_settings.add_newest(settings, wall_now());
-  const std::vector<std::string> texts = words_of(settings);
+Steps tell_last_release(Job& job, std::span<const Call> calls, std::span<const std::string> settings) {
+  std::vector<std::string> texts;
+  job.worker.node().shared_settings.read([&](const settings::Table& table) {
+    for (const std::string& name : settings) {
+      if (const settings::Setting* setting = table.find(name)) append_words(texts, *setting);
+    }
+  });
   std::vector<std::string_view> words = {"CLUSTER", "ROUTER", "SETTINGS"};
   words.insert(words.end(), texts.begin(), texts.end());
   std::vector<Call> notices;
   for (const Call& call : calls) {
-    const cluster::NodeView* node = job.view().find(call.node);
-    if (call.ok() && node != nullptr && node != &job.view().self() && knows_shared_settings(*node))
+    if (!texts.empty() && call.ok() && runs_last_release(job.view().find(call.node)))
       notices.push_back({.message = {.request = encode(words)}, .purpose = Purpose::kQuestions, .node = call.node});
   }
   co_await job.at_nodes(notices, procedures::kNodePatience);
@@ -68,16 +43,8 @@ Steps SettingsCopier::copy(Job& job, NodeId source) {
   } else {
     not_before_ = job.upstreams.now() + kPauseAfterFailure;
   }
-  SharedSettings& own = job.worker.node().shared_settings;
-  for (const SharedSetting& setting : settings_in(decode(question.ok() ? std::string_view(question.reply) : ""))) {
-    Call change{.message = {.request = request_to_apply(setting, own.find(setting.name), job.worker.config())},
-                .purpose = Purpose::kQuestions,
-                .node = job.view().self().id};
-    if (!own.merge(setting) || change.message.request.empty()) continue;
-    co_await job.at_node(change, std::nullopt);
-    log::notice("Taking {:?} from node {}, since a client has set it for the cluster: {}", setting.name, source.view(),
-                change.ok() ? "OK" : resp::text_of(change.reply));
-  }
+  const std::vector<std::string_view> words = decode(question.ok() ? std::string_view(question.reply) : "");
+  job.worker.node().shared_settings.change([&](settings::Table& table) { merge_words(table, words); });
   runs_ = false;
 }
 
@@ -87,7 +54,7 @@ void SettingsCopier::step(const cluster::View& view, Instant now) {
   std::vector<NodeId> sources;
   for (const cluster::NodeView& node : std::span(view.nodes).subspan(1)) {
     const cluster::NodeView& primary = node.primary != cluster::kNoNode ? view.nodes[node.primary] : node;
-    if (primary.slot_count != 0 && is_reachable(node) && knows_shared_settings(node) && !asked_.contains(node.id))
+    if (primary.slot_count != 0 && is_reachable(node) && runs_last_release(&node) && !asked_.contains(node.id))
       sources.push_back(node.id);
   }
   if (sources.empty()) return;

@@ -1,16 +1,17 @@
-// Gives a node that starts the directives and users that clients have set through a router port before.
+// Passes shared settings to and from members of 0.5.0. Those keep their settings only in memory, and take no part in
+// the exchange on the bus.
 #pragma once
 
 #include <set>
 
 #include "node/runtime/router/forwarding/job.h"
-#include "node/runtime/state/shared_settings.h"
 
 namespace guccho::runtime {
 
-// Tells the nodes that took a change that it holds for the whole cluster. `calls` are those of the change.
-Steps share_settings(Job& job, std::span<const Call> calls, std::vector<SharedSetting> settings);
+// Tells those members that a change holds for the whole cluster. `calls` are those of the change.
+Steps tell_last_release(Job& job, std::span<const Call> calls, std::span<const std::string> settings);
 
+// Asks those members for their settings after this node's start.
 class SettingsCopier {
  public:
   // Nodes that have started together may all lack the settings, so a node asks several.

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "node/runtime/router/links/upstreams.h"
 #include "node/runtime/worker/core/proxy_exec.h"
 #include "node/runtime/worker/core/worker_state.h"
 
@@ -24,9 +25,11 @@ void attach_rights(Message& message, const Connection& c) {
   if (message.checks_rights) message.proxy_exec = c.user->unrestricted() ? "" : proxy_exec_request(*c.user);
 }
 
-void note_write(Connection& c, uint32_t node) {
-  std::vector<uint32_t>& nodes = c.routed.wrote_at;
-  if (std::ranges::find(nodes, node) == nodes.end()) nodes.push_back(node);
+void note_write(Connection& c, const Upstreams& upstreams, uint32_t node) {
+  auto& nodes = c.routed.wrote_at;
+  if (std::ranges::find(nodes, node, &Connection::Routed::Written::node) != nodes.end()) return;
+  const cluster::NodeView* known = c.home().view().find(upstreams.node_of(node));
+  nodes.push_back({node, known != nullptr ? known->generation.generation : DataGeneration()});
 }
 
 }  // namespace guccho::runtime

@@ -8,6 +8,8 @@
 
 namespace guccho::runtime {
 
+class Upstreams;
+
 inline constexpr std::string_view kUncertainWrite =
     "UNCERTAIN the primary failed while the write was under way; it may or may not have been applied";
 
@@ -18,6 +20,6 @@ void answer_error(Connection& c, uint64_t sequence, std::string_view text);
 void attach_rights(Message& message, const Connection& c);
 
 // For WAIT. `node` is an Upstream::number().
-void note_write(Connection& c, uint32_t node);
+void note_write(Connection& c, const Upstreams& upstreams, uint32_t node);
 
 }  // namespace guccho::runtime

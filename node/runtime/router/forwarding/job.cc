@@ -61,7 +61,7 @@ commands::RoutedClient Job::place_in_line() const {
 
 void Job::note_write_at(uint32_t upstream) {
   has_written_ = true;
-  if (client != nullptr) note_write(*client, upstream);
+  if (client != nullptr) note_write(*client, upstreams, upstream);
   if (errand) errand->wrote_at.push_back(upstream);
 }
 
@@ -101,8 +101,8 @@ void Job::send(Call& call, const cluster::NodeView& node) {
   if (kind.purpose == Purpose::kCommands || kind.purpose == Purpose::kSteps || kind.purpose == Purpose::kTurns)
     call.message.client = routed_for;
   if (kind.purpose == Purpose::kLocks) call.message.client = {.id = routed_for.id};
-  // A blocked command that follows its slot keeps its place. Release 0.2.0 cannot be told of that.
-  if (blocks && !spec->keys.empty() && worker.routes().commits) {
+  // A blocked command that follows its slot keeps its place. Another server cannot be told of that.
+  if (blocks && !spec->keys.empty() && !worker.routes().has_other_server) {
     if (const commands::RoutedClient place = place_in_line(); place.waited_ms != 0) call.message.client = place;
   }
   if (call.alone && (!call.lease || call.lease->upstream().node() != node.id))

@@ -170,7 +170,7 @@ Lanes::Attempt Lanes::try_span(Forward& f) {
   const auto done = [this, &f](const Job::Errand& errand, std::string_view reply) {
     --loads_[f.route.slot().value].count;
     for (const uint32_t node : errand.wrote_at) {
-      if (f.client != nullptr) note_write(*f.client, node);
+      if (f.client != nullptr) note_write(*f.client, upstreams_, node);
     }
     if (const auto lane = lanes_.find(f.route.slot().value); lane != lanes_.end())
       lane->second.span_failed = read_refusal(reply).kind != RefusalKind::kNone;
@@ -202,7 +202,7 @@ void Lanes::replied(uint64_t ticket, std::string_view reply, std::string_view fi
   --loads_[slot.value].count;
   f.spans = outcome.script_spans();
   if (!outcome.refused() && !f.spans) {
-    if (f.message.writes && f.client != nullptr) note_write(*f.client, from.number());
+    if (f.message.writes && f.client != nullptr) note_write(*f.client, upstreams_, from.number());
     return executed(f, outcome.reply());
   }
   upstreams_.outages().note_refusal(from.node(), outcome.reply(), upstreams_.now());

@@ -10,7 +10,7 @@ namespace guccho::runtime {
 const cluster::NodeView* ReplicaReads::replica_for(const Connection& c, Slot slot) const {
   const cluster::View& view = worker_.view();
   const cluster::NodeIndex primary = view.slots->owner[slot.value];
-  if (!view.cluster_ok || primary == cluster::kNoNode || view.nodes[primary].is_older()) return nullptr;
+  if (!view.cluster_ok || primary == cluster::kNoNode || view.nodes[primary].is_other_server()) return nullptr;
   if (view.self().primary == primary) {
     return worker_.node().host.link_to_primary_up() && !worker_.node().loading() ? &view.self() : nullptr;
   }
@@ -18,7 +18,7 @@ const cluster::NodeView* ReplicaReads::replica_for(const Connection& c, Slot slo
   const std::string& zone = view.self().zone;
   if (nearest && (zone.empty() || view.nodes[primary].zone == zone)) return nullptr;
   const auto is_usable = [&](const cluster::NodeView& n) {
-    return n.primary == primary && !n.is_older() && is_reachable(n) && (!nearest || n.zone == zone);
+    return n.primary == primary && !n.is_other_server() && is_reachable(n) && (!nearest || n.zone == zone);
   };
   const auto count = static_cast<uint64_t>(std::ranges::count_if(view.nodes, is_usable));
   if (count == 0) return nullptr;

@@ -6,7 +6,7 @@
 
 namespace guccho::runtime {
 
-// 0 at a node that started without a router port, and at a server of another kind or an earlier version.
+// 0 at a node that started without a router port, and at a server of another kind.
 inline uint64_t client_id_prefix(uint64_t id) {
   return id >> 32;
 }

@@ -92,7 +92,7 @@ void Upstream::greet(const cluster::NodeView& node, bool is_self) {
     greeting_steps_.push_back(Greeting::kRequired);
   }
   say(Greeting::kHello, {"HELLO", kind_.version == resp::Version::kResp3 ? "3" : "2"});
-  if (!node.is_older()) say(Greeting::kMark, {"CLUSTER", "ROUTER", "HELLO"});
+  if (!node.is_other_server()) say(Greeting::kMark, {"CLUSTER", "ROUTER", "HELLO"});
   say(Greeting::kId, {"CLUSTER", "MYID"});
   if (kind_.db != Database()) say(Greeting::kRequired, {"SELECT", std::to_string(kind_.db.value)});
   if (kind_.purpose == Purpose::kReplicaReads) say(Greeting::kRequired, {"READONLY"});

@@ -63,7 +63,7 @@ void Upstreams::close_unused() {
 }
 
 bool Upstreams::retries_writes() const {
-  return worker_.config().router_retry_writes && worker_.routes().keeps_outcomes;
+  return worker_.config().router_retry_writes && !worker_.routes().has_other_server;
 }
 
 bool Upstreams::is_given_up(Slot slot) {

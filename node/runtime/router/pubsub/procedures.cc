@@ -39,7 +39,7 @@ Steps find_redirect(Job& job) {
 // client reads both together.
 Steps await_invalidations(Job& job, Relay& relay) {
   std::vector<NodeId> nodes;
-  for (const uint32_t number : job.client->routed.wrote_at) nodes.push_back(job.upstreams.node_of(number));
+  for (const auto& written : job.client->routed.wrote_at) nodes.push_back(job.upstreams.node_of(written.node));
   const uint64_t round = relay.ping(nodes);
   const auto has_answered = [&](const NodeId& node) { return relay.has_answered(node, round); };
   const Instant until = job.upstreams.now() + kNodePatience;

@@ -72,12 +72,12 @@ void Relay::count(const Topic& topic, bool added) {
   changed_.insert(topic);
 }
 
-// An older node does not leave out what it has from others, so only the primary in question is asked.
+// Another server does not leave out what it has from others, so only the primary in question is asked.
 bool Relay::takes_from(const cluster::NodeView& node, const Topic& topic) const {
   // This node too: what the router read here on its own connection is not remembered for the client.
   if (!topic.kind) return tracks_ && node.slot_count != 0;
   if (!wanted_.contains(topic) || &node == &worker_.view().self()) return false;
-  if (!node.is_older()) return true;
+  if (!node.is_other_server()) return true;
   return topic.kind == SubscriptionKind::kShard ? worker_.view().owner_of(key_slot(topic.name)) == &node
                                                 : node.slot_count != 0;
 }

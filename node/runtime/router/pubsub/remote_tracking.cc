@@ -23,8 +23,8 @@ void RemoteTracking::remember(const Connection& c, const commands::CommandSpec& 
                               std::span<const std::string_view> args, bool reads_count,
                               commands::RoutedClient& client) {
   const bool is_script = commands::is_script_call(spec);
-  // Release 0.2.0 cannot be told whose command it runs, so a script's declared keys count there.
-  const bool names_client = worker_.routes().commits;
+  // Another server cannot be told whose command it runs, so a script's declared keys count there.
+  const bool names_client = !worker_.routes().has_other_server;
   if (names_client && c.tracking->no_loop && (is_script || has_effect(spec.flags))) client.id = c.id;
   if (!reads_count || !(spec.has(commands::kReadonly) || is_script)) return;
   if (is_script && names_client) {

@@ -43,8 +43,9 @@ Result<search::CatalogPtr> newest_of(std::span<const Call> shards, const search:
 // Such a primary would answer with an unknown subcommand.
 Status check_primaries(const Job& job) {
   for (const cluster::NodeView& node : job.view().nodes) {
-    if (node.slot_count != 0 && node.version.is_known() && !node.version.knows_histories())
-      return fail("ERR Search needs Guccho 0.4.0 or later, which this primary lacks: " + name_of(job.view(), node.id));
+    if (node.slot_count != 0 && node.is_other_server())
+      return fail("ERR Search needs Guccho on all primaries, and this one runs another server: " +
+                  name_of(job.view(), node.id));
   }
   return {};
 }

@@ -16,10 +16,8 @@ using search::Definition;
 Status check_definition(const SearchJob& search, const Result<Definition>& definition) {
   if (!definition) return std::unexpected(definition.error());
   // Such a replica would drop the definitions, and could not search after a failover.
-  if (!search.job.worker.routes().isolates) return fail("ERR Search needs Guccho 0.4.0 or later on all members");
-  Status valid = indexer::check_paths(*definition);
-  if (valid && definition->needs_release_0_5())
-    valid = check_release_0_5(search.job, definition->folds_accents ? "FOLDACCENTS" : "LANGUAGE chinese");
+  if (search.job.worker.routes().has_other_server) return fail("ERR Search needs Guccho on all members");
+  const Status valid = indexer::check_paths(*definition);
   return valid ? search.check_rights(*definition, acl::kRead) : valid;
 }
 

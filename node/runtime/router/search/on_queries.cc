@@ -101,10 +101,7 @@ Steps query_index(SearchJob& search) {
   auto result = std::make_unique<Cursor>();
   auto kind = search::QueryKind::kSearch;
   if (job.spec->search == commands::SearchAction::kAggregate) kind = search::QueryKind::kAggregate;
-  if (job.spec->search == commands::SearchAction::kHybrid) {
-    kind = search::QueryKind::kHybridText;
-    search.status = check_release_0_5(job, "FT.HYBRID");
-  }
+  if (job.spec->search == commands::SearchAction::kHybrid) kind = search::QueryKind::kHybridText;
   co_await search.run_query(search::Args(job.args).subspan(1), kind, *result);
   if (!search.status) co_return;
   if (const std::optional<search::CursorOptions> options = result->request->cursor()) {

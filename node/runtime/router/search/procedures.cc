@@ -84,13 +84,4 @@ Steps search_command(Job& job, ClusterCatalog& catalog) {
   job.answer(search.output.view());
 }
 
-Status check_release_0_5(const Job& job, std::string_view feature) {
-  for (const cluster::NodeView& node : job.view().nodes) {
-    if (node.version.lacks_hybrid_search())
-      return fail(
-          fmt::format("ERR {} needs Guccho 0.5.0 or later, which {} lacks", feature, name_of(job.view(), node.id)));
-  }
-  return {};
-}
-
 }  // namespace guccho::runtime::procedures

@@ -7,9 +7,6 @@ namespace guccho::runtime::procedures {
 
 Steps search_command(Job& job, ClusterCatalog& catalog);
 
-// Fails while a member runs an older release.
-Status check_release_0_5(const Job& job, std::string_view feature);
-
 // ---- on_exec.cc ----
 // Runs the transaction by `exec`, and then its FT commands.
 Steps exec_with_searches(Job& job, ClusterCatalog& catalog, Procedure exec);

@@ -101,7 +101,7 @@ Steps blocking(Job& job, Coordinator& coordinator) {
   Call call = job.call_of_command(job.slot);
   call.alone = true;
   const std::string receipt = std::to_string(job.jobs.random().below(UINT32_MAX) + 1);
-  if (call.message.writes && !job.worker.routes().has_older && !job.upstreams.retries_writes())
+  if (call.message.writes && !job.worker.routes().has_other_server && !job.upstreams.retries_writes())
     call.preface = encode({"CLUSTER", "ROUTER", "RECEIPT", receipt});
   for (;;) {
     const Instant sent = job.upstreams.now();

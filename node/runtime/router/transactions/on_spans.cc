@@ -182,7 +182,7 @@ Steps blocking_across(Job& job, Coordinator& coordinator) {
     const std::optional<Millis> timeout = is_null_reply(reply) ? timeout_of(span, command) : std::nullopt;
     if (!timeout || job.client == nullptr) co_return answer_with(job, reply);
     // An older owner would run XREADGROUP instead of peeking.
-    const bool stands_in_line = job.spec->has(commands::kWrite) && job.worker.routes().commits;
+    const bool stands_in_line = job.spec->has(commands::kWrite) && !job.worker.routes().has_other_server;
     if (job.spec->spanning == commands::Spanning::kStreams) co_await find_positions(span, command, stands_in_line, ids);
     job.endless = *timeout == Millis(0);
     const auto is_late = [&] {

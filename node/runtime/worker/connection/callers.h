@@ -11,7 +11,7 @@ commands::Caller caller_of(const Connection& c);
 // It is a client of the router port, or of a node alone.
 inline bool sees_one_server(const Connection& c) {
   const RouteTable& routes = c.home().routes();
-  return c.router || (routes.is_alone && routes.serves_all && !c.home().config().cluster_enabled);
+  return c.router || (routes.is_alone && routes.serves_all && c.home().node().may_be_lone);
 }
 inline bool takes_any_keys(const Connection& c) {
   return c.of_router || c.intake_run != 0 || sees_one_server(c);

@@ -1,6 +1,8 @@
 // What the worker's parts and the router note about one client, beside the Session that commands see.
 #pragma once
 
+#include <optional>
+#include <utility>
 #include <vector>
 
 #include "node/commands/session.h"
@@ -28,9 +30,13 @@ struct ClientState : commands::Session {
   // For WAIT: whether a command that may write came since note_logged(), and the end of the replication log then.
   bool wrote = false;
   int64_t written_until = 0;
+  // NodeState::term() at its first write since the last WAIT. In another term, this node may lack that write.
+  std::optional<uint64_t> written_in_term;
+  bool has_waited = true;
   // All that this connection wrote is before `head`.
-  void note_logged(int64_t head) {
+  void note_logged(int64_t head, uint64_t term) {
     if (wrote) written_until = head;
+    if (wrote && std::exchange(has_waited, false)) written_in_term = term;
     routed.wrote_here |= wrote;
     wrote = false;
   }
@@ -44,7 +50,7 @@ struct ClientState : commands::Session {
     bool wrote = false;               // the rest may
     bool waiting_shows_data = false;  // of this node
     BusTickets tickets = {};          // which the waiting bytes need
-    UnixMillis tickets_since{};
+    uint64_t waiting_since = 0;       // in nanoseconds
   };
   Durability durability;
   BusTickets bus_tickets;  // other nodes may not have confirmed these yet
@@ -60,7 +66,11 @@ struct ClientState : commands::Session {
 
   // Bookkeeping of the router.
   struct Routed {
-    std::vector<uint32_t> wrote_at;    // for WAIT: Upstream::number() of the nodes
+    struct Written {
+      uint32_t node = 0;          // Upstream::number()
+      DataGeneration generation;  // of the node's data at the first write; another one may lack that write
+    };
+    std::vector<Written> wrote_at;     // for WAIT
     std::vector<uint16_t> read_slots;  // of its last reads in lanes (Lanes::may_follow_reads)
     uint32_t in_lanes = 0;             // commands
     uint32_t reads_to_keep = 0;

@@ -53,7 +53,7 @@ void OutputGate::flush() {
       uses_.client_limits.close_if_over_limit(*c);
     if (c->closing()) continue;
     const bool all_logged = !c->has_outstanding() && c->held() == Hold::kNone && worker_.log_batch().empty();
-    if (c->wrote && all_logged) c->note_logged(node_.log.head());
+    if (c->wrote && all_logged) c->note_logged(node_.log.head(), node_.term());
     if (!(away && may_send_away(*c) ? pass_last(*c, all_logged) : pass(*c, all_logged))) {
       c->close_soon();
     } else {
@@ -63,9 +63,10 @@ void OutputGate::flush() {
   }
   flush_list_.swap(later_);
   if (waiters_.empty()) return;
+  published_position_.store(first_position_);
   wants_news_.store(true);
-  if (aof_.version() != aof_version_ || members_.released() != released_ || node_.bus_outbox.confirmed() != confirmed_)
-    copies_advanced();
+  if (node_.bus_outbox.confirmed() != confirmed_) return bus_advanced();
+  if ((aof_.version() != aof_version_ || members_.released() != released_) && take_released()) worker_.wake();
 }
 
 // The end of the stream leaves in the packet of the last reply. So a client that looks at its connection before the
@@ -151,6 +152,15 @@ void OutputGate::schedule_waiters() {
     if (Connection* c = uses_.connections.find(id)) uses_.connections.schedule(*c);
   }
   waiters_.clear();
+  first_position_ = INT64_MAX;
+}
+
+// A reply that needs only the AOF or only the members may leave after any progress.
+void OutputGate::add_waiter(const Connection& c) {
+  const Connection::Durability& d = c.durability;
+  const bool needs_aof = aof_.judge(INT64_MAX, d.waiting_wrote) == persistence::ReplyGate::Verdict::kWait;
+  first_position_ = needs_aof && d.waiting_shows_data ? std::min(first_position_, d.position) : INT64_MIN;
+  waiters_.push_back(c.id);
 }
 
 void OutputGate::end_doubtful_connections() {
@@ -164,7 +174,10 @@ persistence::ReplyGate::Verdict OutputGate::judge(const Connection::Durability& 
   using Verdict = persistence::ReplyGate::Verdict;
   const Verdict by_files = aof_.judge(d.position, d.waiting_wrote);
   if (by_files != Verdict::kSend || !d.waiting_shows_data) return by_files;
-  if (d.position > members_.released()) return Verdict::kWait;
+  if (d.position > members_.released()) {
+    const std::chrono::nanoseconds waited(worker_.clock().command_start - d.waiting_since);
+    return waited < worker_.config().longest_reply_wait() ? Verdict::kWait : Verdict::kUncertain;
+  }
   // A member has left since the write was taken, and min-replicas-to-write does not allow an OK without it.
   const bool too_few = d.waiting_wrote && members_.is_active() && node_.lacks_replicas(worker_.config());
   return too_few ? Verdict::kUncertain : Verdict::kSend;
@@ -174,7 +187,8 @@ persistence::ReplyGate::Verdict OutputGate::judge(const Connection::Durability& 
 bool OutputGate::waits_for_bus(Connection& c) const {
   Connection::Durability& d = c.durability;
   if (!d.tickets.any()) return false;
-  const bool is_late = std::chrono::abs(worker_.now() - d.tickets_since) >= 2 * pubsub::kPatience;
+  const bool is_late =
+      std::chrono::nanoseconds(worker_.clock().command_start - d.waiting_since) >= 2 * pubsub::kPatience;
   if (!node_.bus_outbox.is_confirmed(d.tickets) && !is_late) return true;
   if (c.bus_tickets == std::exchange(d.tickets, {})) c.bus_tickets = {};
   return false;
@@ -189,7 +203,7 @@ bool OutputGate::pass_with_copies(Connection& c, bool all_logged, size_t most) {
       d.waiting_wrote = std::exchange(d.wrote, d.wrote && !all_logged);
       d.waiting_shows_data = c.replies.shows_data();
       d.tickets = c.bus_tickets;
-      d.tickets_since = worker_.now();
+      d.waiting_since = worker_.clock().command_start;
       c.end_use_of_data();
       // A replica's reads do not wait for its AOF, since its primary has acknowledged those writes. Nor do the replies
       // of other nodes.
@@ -199,7 +213,7 @@ bool OutputGate::pass_with_copies(Connection& c, bool all_logged, size_t most) {
     const Verdict verdict = judge(d);
     if (verdict == Verdict::kUncertain) return false;
     if (verdict == Verdict::kWait || waits_for_bus(c)) {
-      waiters_.push_back(c.id);
+      add_waiter(c);
       break;
     }
     d.cleared += std::exchange(d.waiting, 0);
@@ -207,8 +221,16 @@ bool OutputGate::pass_with_copies(Connection& c, bool all_logged, size_t most) {
   return c.flush(std::min(most, d.cleared));
 }
 
-void OutputGate::copies_advanced() {
+void OutputGate::bus_advanced() {
   if (wants_news_.exchange(false)) worker_.wake();
+}
+
+bool OutputGate::take_released() {
+  using Verdict = persistence::ReplyGate::Verdict;
+  const int64_t first = published_position_.load();
+  const Verdict by_files = aof_.judge(first, true);
+  if (by_files == Verdict::kWait || (by_files == Verdict::kSend && first > members_.released())) return false;
+  return wants_news_.exchange(false);
 }
 
 }  // namespace guccho::runtime

@@ -5,8 +5,9 @@
 //   connections then end without them, since the client cannot know the outcome.
 // - The AOF has not passed their position (persistence/reply_gate.h). Output leaves in stretches, each with its own
 //   position, so a client that never stops sending still gets its earlier replies.
-// - A member of the shard lacks their position (replication/member_gate.h), likewise. If this node loses slots
-//   meanwhile, their connections end. Replies that tell nothing of this node's data do not wait.
+// - A member of the shard lacks their position (replication/member_gate.h), likewise. Their connections end if
+//   this node loses slots meanwhile, or after router-max-wait. Replies that tell nothing of this node's data do not
+//   wait.
 // - Other nodes have not confirmed a message or a subscription of the connection (state/bus_outbox.h), likewise.
 #pragma once
 
@@ -44,8 +45,11 @@ class OutputGate {
   void note_fenced() { fenced_ = true; }
   // The fence has fallen, and the worker has its newest routes.
   void end_absence();
-  // Any thread: the AOF, a member or the bus has moved.
-  void copies_advanced();
+  // Any thread: other nodes have confirmed a message or a subscription.
+  void bus_advanced();
+  // Any thread: the AOF or a member has moved. True if a waiting reply may leave now, so that flush() is due.
+  bool take_released();
+  size_t waiting_connections() const { return waiters_.size(); }
 
  private:
   void withhold();
@@ -66,6 +70,7 @@ class OutputGate {
   bool pass_last(Connection& c, bool all_logged);
   bool pass_with_copies(Connection& c, bool all_logged, size_t most);
   bool waits_for_bus(Connection& c) const;
+  void add_waiter(const Connection& c);
   persistence::ReplyGate::Verdict judge(const Connection::Durability& d) const;
 
   WorkerState& worker_;
@@ -88,6 +93,9 @@ class OutputGate {
   BusTickets confirmed_;
   UnixMillis looked_at_{};  // at all waiters
   std::atomic<bool> wants_news_{false};
+  // No waiting reply can leave before both the AOF and the members have reached this position.
+  int64_t first_position_ = INT64_MAX;
+  std::atomic<int64_t> published_position_{INT64_MAX};
 };
 
 }  // namespace guccho::runtime

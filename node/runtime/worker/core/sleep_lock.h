@@ -1,4 +1,4 @@
-// While a worker sleeps between two turns, another worker may use its data and its parts. The sleeper's next turn waits
+// While a worker sleeps between two turns, another thread may use its data and its parts. The sleeper's next turn waits
 // for the end of that.
 #pragma once
 

@@ -31,8 +31,8 @@ void KeySurvey::add_command(const commands::CommandSpec& spec, std::span<const s
                             std::vector<commands::KeyPosition>& positions) {
   if (spec.keys.empty()) return;
   const bool channel = (spec.keys.front().flags & commands::kKeyNotKey) != 0;
-  // Who may name any keys may also subscribe to any shard channels.
-  if (channel && caller_.any_keys && spec.where == commands::Where::kHome) return;
+  // Who may name any keys may also subscribe to any shard channels. As in Redis 8, each client may leave any.
+  if (channel && spec.where == commands::Where::kHome && (caller_.any_keys || !spec.subscribes)) return;
   query_.shard_channel = channel && (!query_.slot || query_.shard_channel);
   query_.asking = spec.has(commands::kAsking) && (!query_.slot || query_.asking);
   if (spec.one_key) return add_key(args[1]);
@@ -42,7 +42,7 @@ void KeySurvey::add_command(const commands::CommandSpec& spec, std::span<const s
     if (!of_other_primary_) add_key(args[k.index]);
   }
   if (!caller_.any_keys || !commands::has_patterns_beyond_slot(spec, args)) return;
-  add_all_slots(routes_.commits);
+  add_all_slots(!routes_.has_other_server);
 }
 
 void KeySurvey::add_watched(std::string_view key) {
@@ -63,7 +63,7 @@ std::string KeySurvey::why_nowhere_whole(Slot first) const {
   if (of_other_primary_) return routing::cross_slot_advice(first_key_, *of_other_primary_, routing::Apart::kPrimaries);
   if (all_slots_ && !routes_.has_one_primary) return std::string(routing::kNeedsOnePrimary);
   if (!of_other_slot_ || !routes_.needs_one_slot[owner]) return {};
-  return routing::cross_slot_advice(first_key_, *of_other_slot_, routing::Apart::kSlotsOfOlderShard);
+  return routing::cross_slot_advice(first_key_, *of_other_slot_, routing::Apart::kSlotsOfMixedShard);
 }
 
 Target KeySurvey::target(bool writes) const {

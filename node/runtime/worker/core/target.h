@@ -46,7 +46,7 @@ inline bool clears_all_keys(const commands::CommandSpec& spec) {
 
 // Whether a command about all keys can be a part of a transaction over several primaries.
 inline bool may_span_all_keys(const commands::CommandSpec& spec, const RouteTable& routes) {
-  return reads_all_keys(spec) ? routes.commits : clears_all_keys(spec) && routes.isolates;
+  return (reads_all_keys(spec) || clears_all_keys(spec)) && !routes.has_other_server;
 }
 
 // Collects keys. It keeps views of them.

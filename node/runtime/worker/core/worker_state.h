@@ -58,7 +58,7 @@ class WorkerState : public PerWorker<WorkerState> {
   uint64_t routes_version() const { return routes_version_; }
   const cluster::View& view() const { return *routes_->view; }
   // With linearizable-reads: a hand-over has made the log final, so reads wait as writes do.
-  bool cannot_probe() const { return config_->linearizable_reads && node_.pauses.is_for_failover(now()); }
+  bool cannot_probe() const { return config_->linearizable_reads && node_.pauses.is_for_failover(); }
   // The worker whose data a command of this slot touches. Inside the section that may be another one.
   WorkerState& data_owner(Slot slot) {
     return node_.exclusive.inside() ? at_worker(node_.workers.owner_of(slot)) : *this;

@@ -171,10 +171,10 @@ struct BusyScript : Check {
   }
 };
 
-// Older members have only database 0.
+// Members of other servers have only database 0.
 struct OlderMembers : Check {
   bool applies(const Connection& c, const CommandSpec& /*spec*/, Slot /*slot*/) const {
-    return worker_.routes().has_older && c.db != Database();
+    return worker_.routes().has_other_server && c.db != Database();
   }
   Admitted run(Connection& c, const Dispatch& d) const {
     if (!applies(c, d.spec, Slot()) || !has_effect(d.flags) || !is_about_data(d.spec)) return Admitted::kPassed;
@@ -307,6 +307,8 @@ struct OwnState : Check {
     if (const std::string_view error = uses_.node_checks.node_refusal(d.flags); !error.empty()) {
       return refused(c, &spec, error);
     }
+    if (const std::string& error = uses_.node_checks.shard_refusal(); !error.empty() && uses_data(d))
+      return refused(c, &spec, error);
     // Of those with keys, their routing says where the primary is.
     if ((d.flags & commands::kWrite) != 0 && spec.where != Where::kOwner && spec.keys.empty() &&
         !worker_.routes().is_primary) {

@@ -151,8 +151,10 @@ Dispatched Dispatcher::run_dispatched(Connection& c, const Dispatch& d) {
     c.wrote |= c.router ? has_effect(d.flags) && !spec.has(commands::kPubsub) && worker_.routes().is_primary
                         : has_effect(d.flags) || spec.has(commands::kAdmin);
     // While the files fail, a command that came this far cannot write here. Nor can a script while members are missing.
-    const bool lacks_members =
-        (d.flags & commands::kWrite) == 0 && node_.member_gate.is_active() && node_.lacks_replicas(worker_.config());
+    // The writes of a transaction's PART step are tentative, and its coordinator knows of the refusal.
+    const bool is_admitted_write =
+        (d.flags & commands::kWrite) != 0 && c.transaction.part.step != commands::Part::Step::kPart;
+    const bool lacks_members = !is_admitted_write && node_.member_gate.is_active() && node_.lacks_replicas(worker_.config());
     c.durability.wrote |= has_effect(d.flags) && uses_.node_checks.disk_refusal().empty() && !lacks_members &&
                           worker_.routes().is_primary;
     if (target.reach != commands::Reach::kSlot && spec.scope != commands::Scope::kEachKey && !c.transaction.part) {

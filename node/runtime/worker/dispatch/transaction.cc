@@ -145,10 +145,6 @@ void Transactions::run_command(Connection& c, const Dispatch& d) {
     const std::optional<commands::Part> part = commands::parse_part(args);
     if (c.transaction.active && !(part && part->is_about_lock()))
       return fail_command(worker_, c, spec, "ERR MULTI calls can not be nested");
-    if (part && part->step == commands::Part::Step::kRetired) {
-      c.transaction.active = c.transaction.poisoned = true;  // else the step's commands would run one by one
-      return fail_command(worker_, c, spec, commands::kOlderMember);
-    }
     if (part) {
       if (part->step != commands::Part::Step::kCheck) end_transaction(c);
       c.transaction.part = *part;

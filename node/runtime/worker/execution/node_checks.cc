@@ -1,6 +1,8 @@
 // The node's refusals, in redis-server's order.
 #include "node/runtime/worker/execution/node_checks.h"
 
+#include <fmt/core.h>
+
 #include "node/runtime/worker/connection/memory_gate.h"
 
 namespace guccho::runtime {
@@ -24,20 +26,32 @@ bool NodeChecks::look_at_bus() {
   return true;
 }
 
+// Returns true if the in-sync replicas are so far behind that writers wait.
+bool NodeChecks::look_at_members() {
+  constexpr int64_t kMostUnacknowledged = int64_t{32} << 20;
+  roster_refusal_.clear();
+  shard_refusal_.clear();
+  const int64_t released = node_.member_gate.released();
+  const int64_t head = node_.log.head();
+  if (std::exchange(released_, released) != released || released >= head) stalled_since_ = 0;
+  if (released >= head) return false;
+  if (released < 0 && worker_.routes().has_other_server && worker_.view().acknowledges_replica) {
+    const Status possible = cluster::check_in_sync_sets(worker_.view());
+    roster_refusal_ = "NOREPLICAS No write can be acknowledged: " + (possible ? "" : possible.error().text);
+  }
+  const uint64_t now = worker_.clock().command_start;
+  if (stalled_since_ == 0) stalled_since_ = now;
+  if (std::chrono::nanoseconds(now - stalled_since_) < worker_.config().longest_reply_wait())
+    return head - kMostUnacknowledged > released;
+  const std::string_view word = worker_.view().shard_waits;
+  shard_refusal_ =
+      fmt::format("CLUSTERDOWN This shard can acknowledge nothing: {}", word.empty() ? "RosterUnconfirmed" : word);
+  return false;
+}
+
 bool NodeChecks::look_at_files() {
   const WorkerHost::FileTrouble trouble = node_.host.file_trouble(worker_.config());
-  // A stalled shard takes so many bytes of writes, and then lets writers wait.
-  constexpr int64_t kMostUnacknowledged = int64_t{32} << 20;
-  bool members_lag = false;
-  roster_refusal_.clear();
-  if (node_.member_gate.is_active()) [[unlikely]] {
-    const int64_t released = node_.member_gate.released();
-    members_lag = node_.log.head() - kMostUnacknowledged > released;
-    if (released < 0 && !worker_.routes().keeps_outcomes) {
-      const Status possible = cluster::check_in_sync_sets(worker_.view());
-      roster_refusal_ = "NOREPLICAS No write can be acknowledged: " + (possible ? "" : possible.error().text);
-    }
-  }
+  const bool members_lag = look_at_members();
   if (!trouble.refuses_writes) {
     disk_refusal_.clear();
   } else if (disk_refusal_.empty()) {

@@ -22,6 +22,7 @@ class NodeChecks {
   // False if node_refusal() certainly takes such a command at once.
   bool may_refuse(uint32_t flags) const {
     const config::Config& config = worker_.config();
+    if (!shard_refusal_.empty()) return true;
     const bool needs_memory = (flags & commands::kDenyOom) != 0 && (config.maxmemory != 0 || memory_limit() != 0);
     if (needs_memory && !uses_.eviction.has_room()) return true;
     if ((flags & commands::kWrite) != 0 &&
@@ -32,6 +33,8 @@ class NodeChecks {
   }
   // The error for writes while the files fail; else empty.
   const std::string& disk_refusal() const { return disk_refusal_; }
+  // The error for each command on data once replies have waited too long for the in-sync replicas; else empty.
+  const std::string& shard_refusal() const { return shard_refusal_; }
   // The AOF, an in-sync replica or the search indexes are so far behind that writes wait.
   bool are_writes_throttled() const { return writes_throttled_; }
   bool waits_for_bus(uint32_t flags);
@@ -43,11 +46,16 @@ class NodeChecks {
   bool look_at_bus();
 
  private:
+  bool look_at_members();
+
   WorkerState& worker_;
   NodeState& node_ = worker_.node();
   const Uses uses_;
   std::string disk_refusal_;
   std::string roster_refusal_;
+  std::string shard_refusal_;
+  int64_t released_ = 0;        // at the last look
+  uint64_t stalled_since_ = 0;  // in nanoseconds; 0: no reply waits, or `released_` has just grown
   bool has_waiting_publishers_ = false;
   bool writes_throttled_ = false;
   bool memory_wait_ = false;

@@ -118,7 +118,7 @@ std::string_view OwnerSteps::carry_out(locks::LockId id, const std::function<Rul
 std::string_view OwnerSteps::confirm(const Part& part) {
   if (!node_.pauses.holds(worker_.now(), true)) {
     log_probe();
-  } else if (part.need != Part::Need::kRead || node_.pauses.is_for_failover(worker_.now())) {
+  } else if (part.need != Part::Need::kRead || node_.pauses.is_for_failover()) {
     return commands::kLockPaused;
   }
   return carry_out(part.lock, [&](const Participant& participant) { return participant.give_up(part.lock); });

@@ -110,7 +110,7 @@ std::string_view OwnerSteps::grant(SharedLocks::State& state, const Part& part, 
 }
 
 // It runs under the mutex, so that no other worker tells a new lineage before the log has it. The record is repeated
-// for a replica that ran release 0.2.0 meanwhile.
+// for a replica that has had a full sync from another server meanwhile.
 void OwnerSteps::log_lineage(SharedLocks::State& state) {
   const Instant now = monotonic_now();
   const uint64_t known = state.participant.lineage();
@@ -129,7 +129,7 @@ std::string OwnerSteps::take_lock(const ExecJob& job, const commands::Caller& ca
   const bool writes = job.part.need != Part::Need::kRead;
   const std::vector<Slot> slots = uses_.lock_gate.request_of(caller, job.queue, {}, job.part).slots;
   if (slots.empty()) return "ERR A lock needs a key";
-  if (!worker_.routes().commits) return std::string(commands::kOlderMember);
+  if (worker_.routes().has_other_server) return std::string(commands::kOtherServer);
   // Eviction skips locked slots, so it must come first.
   const std::string_view no_memory = writes ? uses_.node_checks.node_refusal(commands::kDenyOom) : "";
   if (writes && job.part.number == 0) {

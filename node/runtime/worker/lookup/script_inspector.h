@@ -35,7 +35,7 @@ class ScriptInspector {
     return (caller.router || caller.of_router) && caller.lock == 0 && has_trials();
   }
   bool has_trials() const {
-    return worker_.routes().shard_slots.size() > 1 && worker_.routes().commits &&
+    return worker_.routes().shard_slots.size() > 1 && !worker_.routes().has_other_server &&
            worker_.config().router_span_primaries;
   }
   // Whether it is a script whose trial would probably be undone.

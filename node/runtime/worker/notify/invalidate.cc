@@ -29,8 +29,7 @@ void write_push(resp::Buffer& out, const std::vector<std::string>& keys) {
   write_keys(reply, keys);
 }
 
-// A router's relay also learns which client changed the keys, and which client had read them here, or 0. Routers of
-// release 0.2.0 skip both numbers.
+// A router's relay also learns which client changed the keys, and which client had read them here, or 0.
 void tell_relay(Connection& relay, const BroadcastKeys& changed) {
   resp::Buffer out;
   resp::ReplyWriter reply(out, resp::Version::kResp3);

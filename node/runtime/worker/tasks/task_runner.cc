@@ -14,15 +14,11 @@ namespace {
 constexpr size_t kMostTasksAtSleeper = 256;
 constexpr size_t kMostBytesAtSleeper = size_t{64} << 10;
 
-bool is_short(const Task& task) {
-  return task.spec->plain && !task.route_here && (task.spec->has(commands::kFast) || task.spec->has(commands::kShort));
-}
-
 }  // namespace
 
 void TaskRunner::hand_over(uint16_t to, Connection& connection, Task task, std::span<const std::string_view> args) {
   TaskBatch& batch = worker_.mailbox().tasks_to(to, worker_.routes_version());
-  batch.all_short = batch.all_short && is_short(task);
+  batch.all_short = batch.all_short && task.spec->is_short() && !task.route_here;
   task.client_id = connection.id;
   task.scripts_taken_back = connection.routed.scripts_taken_back;
   connection.handed_over = true;

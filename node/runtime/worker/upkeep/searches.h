@@ -37,7 +37,6 @@ class Searches final : private store::KeyObserver {
   // After the log has the turn's writes. The output gate then holds an answer until the writes that it shows are safe.
   void turn();
   void periodic();
-  void add_sizes(search::IndexSizes& sizes) const { indexes_.add_sizes(sizes); }
   // The keys of a slot that has moved away stay while a query reads them. They also stay while the indexing is behind,
   // since each deletion would add a note.
   bool delays_purge_of(Slot slot) const;

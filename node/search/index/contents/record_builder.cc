@@ -59,7 +59,7 @@ std::string codes_section(const FieldValues& values) {
   std::string section;
   const auto append = [&](Code code) { section.append(raw_bytes(&code, 1)); };
   for (const double number : values.numbers) append(code_of_number(number));
-  for (const std::string_view text : values.texts) append(code_of_point(*parse_point(text)));
+  for (const std::string_view text : values.texts) append(code_of_point(parse_point(text).value()));
   return section;
 }
 

@@ -202,7 +202,7 @@ void Sorter::load(const Entry* entry) {
     for (size_t i = 0; i < range.count; ++i, backwards ? at.previous() : at.next()) {
       std::string_view member = at.member();
       // Printed integers last as long as the cursor stays.
-      if (at.printed()) member = store::print_integer(*parse_integer(member), integers_.emplace_back());
+      if (at.printed()) member = store::print_integer(parse_integer(member).value(), integers_.emplace_back());
       items_.push_back({.text = member});
     }
   } else {

@@ -1,6 +1,7 @@
 // The configuration of a pod's service account and of kubeconfig files.
 #include "operator/backend/kubernetes/api/config.h"
 
+#include <absl/strings/escaping.h>
 #include <fmt/format.h>
 
 #include <array>
@@ -16,25 +17,6 @@ namespace guccho::ops::kube {
 namespace {
 
 using nlohmann::json;
-
-// Standard alphabet, with or without padding, white space between.
-Result<std::string> from_base64(std::string_view text) {
-  constexpr std::string_view kDigits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string out;
-  uint32_t bits = 0;
-  int count = 0;
-  for (const char c : text) {
-    if (c == '=' || c == '\n' || c == '\r' || c == ' ') continue;
-    const size_t digit = kDigits.find(c);
-    if (digit == std::string_view::npos) return fail("not base64");
-    bits = bits << 6 | static_cast<uint32_t>(digit);
-    count += 6;
-    if (count < 8) continue;
-    count -= 8;
-    out += static_cast<char>(bits >> count & 0xff);
-  }
-  return out;
-}
 
 // Fields of one section of the file, for errors that say where.
 struct Section {
@@ -53,8 +35,8 @@ struct Section {
     auto data = text(data_field.c_str());
     if (!data) return data;
     if (!data->empty()) {
-      auto decoded = from_base64(*data);
-      if (!decoded) return fail(fmt::format("{}.{}: {}", where, data_field, decoded.error().text));
+      std::string decoded;
+      if (!absl::Base64Unescape(*data, &decoded)) return fail(fmt::format("{}.{}: not base64", where, data_field));
       return decoded;
     }
     auto path = text(field);

@@ -7,6 +7,8 @@
 #include <fstream>
 #include <system_error>
 
+#include "node/base/encoding.h"
+
 namespace guccho::ops::kube {
 namespace {
 
@@ -26,7 +28,8 @@ Result<std::string> read_file(const std::string& path) {
   text.resize(static_cast<size_t>(file.gcount()));
   if (text.empty()) return fail(fmt::format("{}: is empty", path));
   if (text.size() > kMost) return fail(fmt::format("{}: is greater than 1 MiB", path));
-  return text;
+  Result<std::string> plain = text_of_file(text);
+  return plain ? plain : fail(fmt::format("{}: {}", path, plain.error().text));
 }
 
 Result<std::string> read_line(const std::string& path) {

@@ -3,12 +3,10 @@
 #include "operator/backend/kubernetes/transfers/archive_rules.h"
 #include "operator/backend/kubernetes/transfers/passes.h"
 #include "operator/model/print.h"
-#include "operator/model/releases.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
 
-constexpr std::string_view kFirstArchivingRelease = "0.3.0";
 constexpr Millis kLastCheckpointTime{15'000};
 
 // A pod on a lost machine never ends, and would keep the name of its Job taken. Two archivers do no harm.
@@ -67,9 +65,6 @@ void keep_archiver(Workshop& shop, const RedisCluster& cluster, TransferNews& ne
     shop.remove_job(pruning_key(cluster), cluster.uid);
     return shop.remove_job(archiver_key(cluster), cluster.uid);
   }
-  if (!runs_at_least(cluster, kFirstArchivingRelease))
-    return news.troubles.push_back(
-        {"ArchiveFailing", "NodesTooOld", "nodes before 0.3.0 have no archive, so raise spec.version"});
   const kube::Object store = shop.store({cluster.key.namespace_name, spec->store_name});
   if (!store)
     return news.troubles.push_back(

@@ -2,7 +2,6 @@
 #include "operator/backend/kubernetes/json_path.h"
 #include "operator/backend/kubernetes/transfers/backup_rules.h"
 #include "operator/backend/kubernetes/transfers/passes.h"
-#include "operator/model/releases.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
@@ -22,8 +21,6 @@ std::string missing_store(const json& backup) {
 std::string obstacle_to_backup(const json& backup, const RedisCluster* cluster, bool has_store, bool has_job) {
   if (cluster == nullptr) return "there is no RedisCluster " + string_at(backup, {"spec", "clusterName"});
   if (!has_store) return missing_store(backup);
-  if (!has_live_settings(*cluster))
-    return "nodes of this version cannot be backed up: raise the cluster's spec.version";
   return has_job || holds_true(*cluster, "Ready") ? "" : "the cluster is not Ready";
 }
 
@@ -69,7 +66,7 @@ json look_up_backup(Workshop& shop, const json& backup, const RedisCluster& clus
   if (shop.job({cluster.key.namespace_name, backup_job_name(backup, "backup")}))
     return backup_in_phase("Pending", backup, kLookingUp);
   const json wanted = lookup_job(cluster, *store, backup, shop.options);
-  const JobOutcome outcome = shop.run(wanted, !job_image(cluster, shop.options).is_old);
+  const JobOutcome outcome = shop.run(wanted, /*replaces=*/true);
   if (outcome.phase == JobOutcome::Phase::kSucceeded) {
     if (json status = status_by_result(backup_id(backup), outcome.result); !status.is_null()) return status;
     shop.remove_job(kube::key_of(wanted), object_uid(backup));

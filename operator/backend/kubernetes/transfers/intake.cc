@@ -17,6 +17,11 @@ ObjectKey intake_job_key(const RedisCluster& cluster, std::string_view kind) {
   return {cluster.key.namespace_name, transfer_job_name(cluster, kind)};
 }
 
+// Without status.live, a new Job may be wrong about TLS, and would be replaced in the middle of its work.
+bool is_reachable(const RedisCluster& cluster) {
+  return holds_true(cluster, "ClusterFormed") && cluster.status.live;
+}
+
 // The program's error names a flag, but the user has a field.
 Trouble intake_trouble(const char* type, std::string_view field, const std::string& problem) {
   if (problem.contains("--accept-rewind "))
@@ -41,7 +46,7 @@ void keep_restore(Workshop& shop, const RedisCluster& cluster, const RestoreSpec
     return news.troubles.push_back(
         {"RestoreFailing", "StoreMissing", fmt::format("there is no RedisBackupStore {}", restore.store_name)});
   }
-  if (!holds_true(cluster, "ClusterFormed")) return;
+  if (!is_reachable(cluster)) return;
   const JobOutcome outcome = shop.run(restore_job(cluster, restore, *store, shop.options), true);
   if (!outcome.problem.empty())
     news.troubles.push_back(intake_trouble("RestoreFailing", "spec.bootstrap.restore", outcome.problem));
@@ -66,10 +71,9 @@ void keep_restore(Workshop& shop, const RedisCluster& cluster, const RestoreSpec
 }
 
 void keep_following(Workshop& shop, const RedisCluster& cluster, const FollowSpec& follow, TransferNews& news) {
-  if (!holds_true(cluster, "ClusterFormed")) return;
+  if (!is_reachable(cluster)) return;
   const JobOutcome outcome = shop.run(follow_job(cluster, follow, shop.options), true);
   const JobNews told = shop.news_of(cluster.key.namespace_name, outcome);
-  if (told.lag_seconds) news.lag_seconds = static_cast<int64_t>(std::clamp(*told.lag_seconds, 0.0, 1e9));
   if (!outcome.problem.empty()) {
     news.troubles.push_back(intake_trouble("FollowFailing", "spec.follow", outcome.problem));
   } else if (outcome.phase == JobOutcome::Phase::kSucceeded) {
@@ -85,7 +89,7 @@ void keep_following(Workshop& shop, const RedisCluster& cluster, const FollowSpe
 // The import goes on meanwhile, since the takeover waits for it.
 void keep_takeover(Workshop& shop, const RedisCluster& cluster, TransferNews& news) {
   const bool has_import = shop.job(intake_job_key(cluster, "follow")) != nullptr;
-  if (!has_import && !holds_true(cluster, "ClusterFormed")) return;
+  if (!has_import && !is_reachable(cluster)) return;
   const JobOutcome outcome = shop.run(takeover_job(cluster, has_import, shop.options), true);
   if (!outcome.problem.empty()) news.troubles.push_back({"FollowFailing", "TakeoverFails", outcome.problem});
   if (outcome.phase != JobOutcome::Phase::kSucceeded) return;

@@ -3,32 +3,15 @@
 
 #include <algorithm>
 
-#include "node/base/version.h"
 #include "operator/backend/kubernetes/json_path.h"
 #include "operator/backend/kubernetes/metadata.h"
 #include "operator/backend/kubernetes/naming.h"
-#include "operator/model/releases.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
 
-constexpr VersionNumbers kFirstWithClusterIds = {0, 3, 0};
-
 json object_of_text(const std::string& text) {
   return text.empty() ? json::object() : json::parse(text);
-}
-
-std::string_view repository_of(std::string_view image) {
-  const std::string_view tag = image_tag(image);
-  image = image.substr(0, image.find('@'));
-  return tag.empty() ? image : image.substr(0, image.size() - tag.size() - 1);
-}
-
-// `version` counts unless the tag names a release that has Jobs.
-JobImage image_of_release(const std::string& image, std::string_view version) {
-  const auto tag = version_numbers(image_tag(image));
-  const bool is_release = tag >= version_numbers(kFirstLiveRelease) && tag <= version_numbers(release_version());
-  return {image, (is_release ? tag : version_numbers(version)) < kFirstWithClusterIds};
 }
 
 // These name the node's container or its ports, which a Job's pod lacks.
@@ -64,17 +47,12 @@ json inherited_by_jobs(const RedisCluster& cluster) {
 
 }  // namespace
 
-JobImage job_image(const RedisCluster& cluster, const JobOptions& options) {
-  const RedisClusterSpec& spec = cluster.spec;
-  const std::string chosen = object_of_text(spec.transfers.jobs).value("image", "");
-  if (!chosen.empty()) return image_of_release(chosen, release_version());
-  const JobImage own = image_of_release(options.image, release_version());
-  const RedisClusterStatus& status = cluster.status;
-  const JobImage nodes = !status.proven_image.empty()
-                             ? image_of_release(status.proven_image, status.proven_version)
-                             : image_of_release(spec.image.empty() ? status.image : spec.image,
-                                                spec.version.empty() ? status.version : spec.version);
-  return nodes.name.empty() || (nodes.is_old && repository_of(nodes.name) == repository_of(own.name)) ? own : nodes;
+std::string job_image(const RedisCluster& cluster, const JobOptions& options) {
+  const std::string chosen = object_of_text(cluster.spec.transfers.jobs).value("image", "");
+  for (const std::string& image : {chosen, cluster.status.proven_image, cluster.spec.image, cluster.status.image}) {
+    if (!image.empty()) return image;
+  }
+  return options.image;
 }
 
 json default_job_resources() {

@@ -14,12 +14,8 @@ struct JobOptions {
   PodUser user = PodUser::kOfImage;
 };
 
-struct JobImage {
-  std::string name;
-  bool is_old = false;  // its `guccho` has only the flags of 0.2.0
-};
-// Old nodes get the operator's image if it is in their repository, which their pull Secrets are known to open.
-JobImage job_image(const RedisCluster& cluster, const JobOptions& options);
+// The image of spec.jobs, or else that of the nodes. The Jobs of a cluster that is gone get the operator's.
+std::string job_image(const RedisCluster& cluster, const JobOptions& options);
 
 json default_job_resources();
 // A restore to a point in time may hold the keys of one shard in memory, as a node does.

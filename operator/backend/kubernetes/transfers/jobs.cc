@@ -66,10 +66,10 @@ json access_to_store(const json& job) {
 class JobBuilder {
  public:
   JobBuilder(const RedisCluster& cluster, const JobOptions& options, std::initializer_list<const char*> command)
-      : cluster_(cluster), options_(options), image_(job_image(cluster, options)) {
+      : cluster_(cluster), options_(options) {
     const RedisClusterSpec& spec = cluster.spec;
     container_ = {{"name", kJobContainer},
-                  {"image", image_.name},
+                  {"image", job_image(cluster, options)},
                   {"imagePullPolicy", to_string(spec.image_pull_policy)},
                   {"command", {"guccho"}},
                   {"args", command},
@@ -92,8 +92,6 @@ class JobBuilder {
     for (const std::string& name : spec.image_pull_secrets) pod_["imagePullSecrets"].push_back({{"name", name}});
     mount("spool", "/var/tmp", {{"emptyDir", json::object()}});
   }
-
-  bool is_old() const { return image_.is_old; }
 
   // An empty value leaves the flag out.
   void flag(std::string_view name, std::string_view value) {
@@ -126,7 +124,7 @@ class JobBuilder {
     flag(name, fmt::format("{}://{}:{}", uses_tls ? "rediss" : "redis", host_of_service(cluster_), kPort));
     secret_variable("GUCCHO_PASSWORD", applications_secret(cluster_), "password", false);
     // A network plugin may need some seconds to admit a new pod.
-    if (!is_old()) switch_on("wait-for-connection");
+    switch_on("wait-for-connection");
     if (!uses_tls) return;
     const std::string folder = mount_secret("nodes", settings_secret_name(cluster_.key.name),
                                             {kNodeTlsFiles[0], kNodeTlsFiles[1], kNodeTlsFiles[2]});
@@ -159,7 +157,6 @@ class JobBuilder {
     secret_variable("AWS_SESSION_TOKEN", field("secretName"), "AWS_SESSION_TOKEN", true);
   }
 
-  // The program of 0.2.0 refuses these flags, so it never writes plain files to a store that asks for encryption.
   void write_to_store(const json& store) {
     reach_store("to", store, cluster_.key);
     if (string_at(store, {"spec", "compression"}) == "Zstd") switch_on("compress");
@@ -263,7 +260,6 @@ class JobBuilder {
 
   const RedisCluster& cluster_;
   const JobOptions& options_;
-  const JobImage image_;
   json container_;
   json pod_;
 };
@@ -310,14 +306,9 @@ json backup_job(const RedisCluster& cluster, const json& store, const json& back
   job.write_to_store(store);
   job.flag("id", backup_id(backup));
   const std::string loss = name_of_last_loss(cluster);
-  std::string series = string_at(backup, {"spec", "series"});
-  if (!job.is_old()) {
-    job.flag("cluster-id", cluster.uid);
-    job.flag("loss", loss);
-  } else if (!loss.empty() && !series.empty()) {
-    series += "-" + loss;  // 0.2.0 holds no backup, but prunes only within a series
-  }
-  job.flag("series", series);
+  job.flag("cluster-id", cluster.uid);
+  job.flag("loss", loss);
+  job.flag("series", string_at(backup, {"spec", "series"}));
   if (const json& keep = member_at(backup, {"spec", "keep"}); keep.is_number_integer()) job.flag("keep", keep.dump());
   job.flag("keep-for", string_at(backup, {"spec", "keepFor"}));
   json out = job.of_backup(backup, "backup");
@@ -326,12 +317,10 @@ json backup_job(const RedisCluster& cluster, const json& store, const json& back
 }
 
 json lookup_job(const RedisCluster& cluster, const json& store, const json& backup, const JobOptions& options) {
-  // 0.2.0 cannot list one backup, and its `verify` fails for one that is missing. So that Job must give up.
-  const bool is_old = job_image(cluster, options).is_old;
-  JobBuilder job(cluster, options, {"backup", is_old ? "verify" : "list"});
+  JobBuilder job(cluster, options, {"backup", "list"});
   job.reach_store("in", store, cluster.key);
   job.flag("id", backup_id(backup));
-  return is_old ? job.of_backup(backup, "lookup") : job.of_backup(backup, "lookup", "OnFailure", kEndlessRetries);
+  return job.of_backup(backup, "lookup", "OnFailure", kEndlessRetries);
 }
 
 json removal_job(const RedisCluster& cluster, const json& store, const json& backup, const JobOptions& options) {

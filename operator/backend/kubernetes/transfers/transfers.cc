@@ -37,6 +37,24 @@ TransferNews Transfers::news_of(const RedisCluster& cluster) const {
   return found != news_.end() && found->second.first == cluster.uid ? found->second.second : TransferNews();
 }
 
+void Transfers::admit(const RedisCluster& cluster) {
+  std::unique_lock lock(mutex_);
+  const bool is_new = std::exchange(admitted_[cluster.key], cluster.uid) != cluster.uid;
+  lock.unlock();
+  if (is_new) wake(cluster.key);
+}
+
+// The RedisBackups of a cluster that is gone need no admission.
+bool Transfers::is_admitted(const ObjectKey& key, const RedisCluster* cluster) {
+  const std::lock_guard lock(mutex_);
+  if (cluster == nullptr) {
+    admitted_.erase(key);
+    return true;
+  }
+  const auto found = admitted_.find(key);
+  return found != admitted_.end() && found->second == cluster->uid && !is_left_untouched(cluster->status);
+}
+
 void Transfers::wake(const std::optional<ObjectKey>& cluster) {
   const std::lock_guard lock(mutex_);
   if (cluster) clusters_.insert(*cluster);
@@ -52,7 +70,10 @@ void Transfers::run(const std::stop_token& stop) {
     const bool leads = options_.leads();
     if (leads) pass(stop);
     lock.lock();
-    if (!leads) news_.clear();
+    if (!leads) {
+      news_.clear();
+      admitted_.clear();
+    }
     woken_.wait_for(lock, stop, kBetweenPasses, [] { return false; });
     woken_.wait_for(lock, stop, kPassPeriod, [this] { return is_woken_; });
   }
@@ -88,6 +109,7 @@ void Transfers::keep_cluster(const ObjectKey& key, const std::vector<kube::Objec
   const bool is_fresh = fresh.has_value();
   const Result<std::optional<RedisCluster>> found = store_.get(key, shop_.call);
   const RedisCluster* asked = found && *found && !(*found)->deleting ? &**found : nullptr;
+  if (found && !is_admitted(key, asked)) return;
   const RedisCluster proven = asked != nullptr ? with_proven_jobs(*asked) : RedisCluster();
   const RedisCluster* cluster = asked != nullptr ? &proven : nullptr;
   const bool has_work = cluster != nullptr && (uses_jobs(*cluster) || shop_.job(archiver_key(*cluster)));
@@ -99,7 +121,7 @@ void Transfers::keep_cluster(const ObjectKey& key, const std::vector<kube::Objec
                              "annotations. Remove the field, or "
                              "have the operator installed with the chart value allowPodTemplate=true"});
   }
-  if (cluster != nullptr && is_fresh && has_live_settings(*cluster)) {
+  if (cluster != nullptr && is_fresh) {
     keep_job_canary(shop_, *asked, news);
     keep_schedules(shop_, *cluster, backups, news);
     keep_archiver(shop_, *cluster, news);

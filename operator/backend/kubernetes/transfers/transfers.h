@@ -24,8 +24,12 @@ class Transfers {
 
   // Any thread.
   TransferNews news_of(const RedisCluster& cluster) const;
+  // Any thread. A cluster's Jobs and RedisBackups stay untouched until the engine has seen that its release is not too
+  // old.
+  void admit(const RedisCluster& cluster);
 
  private:
+  bool is_admitted(const ObjectKey& key, const RedisCluster* cluster);
   void wake(const std::optional<ObjectKey>& cluster);
   void run(const std::stop_token& stop);
   void pass(const std::stop_token& stop);
@@ -34,10 +38,11 @@ class Transfers {
   kube::KubernetesStore& store_;
   const Options options_;
   const UnixMillis began_;    // the first lists take a moment
-  mutable std::mutex mutex_;  // guards the next three
+  mutable std::mutex mutex_;  // guards the next four
   bool is_woken_ = false;
   std::set<ObjectKey> clusters_;                                    // that may have something to do
   std::map<ObjectKey, std::pair<std::string, TransferNews>> news_;  // with the cluster's uid
+  std::map<ObjectKey, std::string> admitted_;                       // the uid of each cluster
   std::condition_variable_any woken_;
   Workshop shop_;
   const std::unique_ptr<Subscription> subscription_;

@@ -12,7 +12,6 @@
 #include "operator/backend/kubernetes/settings_sources.h"
 #include "operator/backend/kubernetes/upkeep/access.h"
 #include "operator/backend/kubernetes/upkeep/home.h"
-#include "operator/model/releases.h"
 #include "operator/settings/advance.h"
 
 namespace guccho::ops::kubernetes {
@@ -70,7 +69,6 @@ Status read_record(Upkeep& upkeep, FencingTerm term) {
   SettingsMemory& memory = upkeep.memory.settings;
   const std::string name = settings_secret_name(upkeep.cluster.key.name);
   if (memory.read_in == term) return {};
-  if (!memory.read_in && !has_live_settings(upkeep.cluster) && !upkeep.objects.secrets.contains(name)) return {};
   // Not from the copy, which may lack the last write of the operator before us.
   const auto secret = upkeep.find(kube::kSecrets, {}, name);
   if (!secret) return fail("Secret " + name + " cannot be read");

@@ -1,5 +1,5 @@
-// The password of a cluster that has no record of live settings: as the user gives it, and as nodes and applications
-// read it.
+// The password of a cluster whose record of live settings is not stored yet, or lost: as the user gives it, and as
+// nodes and applications read it.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -13,7 +13,6 @@
 #include "operator/backend/kubernetes/rendering.h"
 #include "operator/backend/kubernetes/settings_sources.h"
 #include "operator/backend/kubernetes/upkeep/credentials.h"
-#include "operator/model/releases.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
@@ -118,13 +117,6 @@ void keep_password(Upkeep& upkeep) {
   const Password wanted = wanted_password(upkeep, known, has_nodes);
   const Password in_force = known && (has_nodes || !wanted) ? known : wanted;
   if (!in_force) return;
-  if (wanted && wanted != in_force) {
-    upkeep.trouble({"PasswordChangePending", "NodesRun",
-                    fmt::format("nodes before {} keep the password that the cluster was made with. Raise spec.version, "
-                                "take the change back, or stop all nodes at once, which loses keys that are on no "
-                                "claim: {} delete statefulsets -l {}={}",
-                                kFirstLiveRelease, kubectl_in(cluster), kClusterLabel, cluster.key.name)});
-  }
   const bool disputed = wanted && wanted != in_force && cluster.spec.auth.secret_name.empty();
   if (!disputed) upkeep.memory.password = in_force;
   upkeep.keep(kube::kSecrets, *auth, auth_secret(cluster, *in_force));

@@ -38,7 +38,7 @@ RedisCluster as_source(const RedisCluster& cluster) {
   RedisCluster out;
   out.key = cluster.key;
   out.spec = cluster.spec;
-  // An older operator would refuse these fields.
+  // These fields follow the present resource, whatever the revision.
   out.spec.deletion_protection = out.spec.hibernate = false;
   out.spec.inherited_labels.reset();
   out.spec.inherited_annotations.clear();

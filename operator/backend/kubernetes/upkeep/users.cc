@@ -6,9 +6,8 @@
 #include "operator/backend/kubernetes/json_path.h"
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/upkeep/access.h"
-#include "operator/model/access_json.h"
+#include "operator/model/fields.h"
 #include "operator/model/print.h"
-#include "operator/model/releases.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
@@ -62,10 +61,6 @@ void write_user_status(Upkeep& upkeep, const json& object, const RedisUser& user
 }
 
 std::optional<UserVerdict> verdict_on(const Upkeep& upkeep, const RedisUser& user) {
-  if (!has_live_settings(upkeep.cluster)) {
-    return UserVerdict{user.generation, false, "ClusterTooOld",
-                       fmt::format("the cluster needs spec.version {} or later", kFirstLiveRelease)};
-  }
   const UserVerdicts& verdicts = upkeep.memory.settings.verdicts;
   const auto found = verdicts.find(user.name);
   return found == verdicts.end() ? std::nullopt : std::optional(found->second);

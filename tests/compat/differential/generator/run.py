@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Random commands to redis-server and to guccho-node, compared: replies as they come, and the data now and then. Stops at the
 first difference and prints the fewest commands that are found to show it.
 

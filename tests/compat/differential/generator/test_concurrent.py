@@ -104,12 +104,6 @@ class Rounds:
             return alone(units.Step(step.name, [b"EVAL", units.PCALL, b"0", *step.words], compare=step.compare))
         return alone(step)
 
-    def of_older_release(self, kind):
-        """Release 0.3.0 isolates these commands only inside MULTI."""
-        step = self.step(kind)
-        needs_multi = may_block(step) or step.name in KEY_BY_KEY | {"mset", "del", "unlink", "xread", "xreadgroup"}
-        return in_multi([step, self.step(kind)]) if needs_multi or self.rng.random() < 0.3 else alone(step)
-
     def spanning(self, kind):
         """Each write has keys of all primaries, so MGET and EXISTS must show one moment."""
         if self.rng.random() < 0.2:
@@ -177,19 +171,17 @@ class ConcurrentCase(RouterCase):
         self.addCleanup(player.close)
         return player
 
-    def form(self, has_json=False, **directives):
+    def form(self, **directives):
         cluster = self.routed(3, 1, io_threads=2, cluster_node_timeout=3000, router_max_wait=25000, **directives)
-        self.has_json = has_json
         self.clients = [self.player(cluster.servers[number].router_port) for number in (0, 1, 3, 4)]
         return cluster
 
-    def play_round(self, beside_older_release=False):
+    def play_round(self):
         """Returns the operations that have run, or None if the outcome of one is unknown."""
         rounds, first = self.rounds, self.clients[0]
-        all_span = rounds.rng.random() < 0.25 and not beside_older_release
-        mixed = rounds.of_older_release if beside_older_release else rounds.mixed
-        kind, make = ("num", rounds.spanning) if all_span else (rounds.rng.choice(values.TYPES), mixed)
-        if self.has_json and rounds.rng.random() < 0.2:
+        all_span = rounds.rng.random() < 0.25
+        kind, make = ("num", rounds.spanning) if all_span else (rounds.rng.choice(values.TYPES), rounds.mixed)
+        if rounds.rng.random() < 0.2:
             kind = "json"
         until(lambda: first.ask(b"EVAL", PURGE, b"0").startswith(b":"), 60, "the cluster is empty")
         played = play(first, [in_multi([rounds.step(kind) for _ in range(20)])])
@@ -205,7 +197,7 @@ class ConcurrentCase(RouterCase):
 @slow
 class Concurrent(ConcurrentCase):
     def test_one_order_explains_all_replies_through_moves_and_failovers(self):
-        cluster = self.form(acknowledge="replica", linearizable_reads="yes", has_json=True)
+        cluster = self.form(acknowledge="replica", linearizable_reads="yes")
         wait_members(cluster)
         checked, uncertain, end = 0, 0, time.monotonic() + SECONDS
         with Faults(cluster) as faults:

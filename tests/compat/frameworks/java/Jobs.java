@@ -18,7 +18,7 @@ import org.springframework.data.redis.serializer.RedisSerializer;
 import org.springframework.session.data.redis.RedisIndexedSessionRepository;
 import org.springframework.session.data.redis.config.ConfigureNotifyKeyspaceEventsAction;
 import org.springframework.session.events.SessionExpiredEvent;
-import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.RedisClient;
 
 public class Jobs {
   static final int PORT = Integer.parseInt(System.getenv("REDIS_PORT"));
@@ -108,7 +108,7 @@ public class Jobs {
   }
 
   static Round jedis() {
-    var jedis = new JedisPooled("redis://127.0.0.1:" + PORT + "/" + DB);
+    var jedis = RedisClient.create("redis://127.0.0.1:" + PORT + "/" + DB);
     return number -> {
       jedis.mset("a", "1", "b", "2", "c", "3");
       same(jedis.mget("a", "b", "c"), List.of("1", "2", "3"));

@@ -1,6 +1,6 @@
 module guccho.io/tests/kubernetes
 
-go 1.24.0
+go 1.27.0
 
 // Kubernetes' own modules: it requires them at v0.0.0 and has them in its tree.
 replace (

@@ -1,8 +1,8 @@
-"""Takes the cluster cores of releases from git, so that one program can link them beside the present core.
+"""Takes the cluster core of the last release from git, so that one program can link it beside the present core.
 
-  extract.py FOLDER    writes FOLDER/last and FOLDER/older
+  extract.py FOLDER
 
-Each has its release's sources in released/, in a namespace of their own, and the units that compile them.
+FOLDER gets the release's sources in released/, in a namespace of their own, and the units that compile them.
 released/release.h calls that namespace guccho::released.
 """
 
@@ -39,9 +39,9 @@ def write_if_changed(path: Path, text: str) -> None:
         path.write_text(text)
 
 
-def sources(version: str) -> dict[str, str]:
+def sources() -> dict[str, str]:
     """The text of each file of FOLDERS, by its path below node/."""
-    with tarfile.open(fileobj=io.BytesIO(last_release.archive("node", version=version))) as archive:
+    with tarfile.open(fileobj=io.BytesIO(last_release.archive("node"))) as archive:
         return {member.name.removeprefix("node/"): file.read().decode() for member in archive
                 if member.name.startswith(tuple(f"node/{folder}/" for folder in FOLDERS))
                 and (file := archive.extractfile(member))}
@@ -59,8 +59,9 @@ def units_of(files: dict[str, str]) -> list[list[str]]:
     return [names for names in units if names]
 
 
-def extract(version: str, out: Path) -> None:
-    namespace, files = "release_" + version.replace(".", "_"), sources(version)
+def extract(out: Path) -> None:
+    version = last_release.VERSION
+    namespace, files = "release_" + version.replace(".", "_"), sources()
     for name, text in files.items():
         write_if_changed(out / "released" / name, renamed(text, namespace))
     write_if_changed(out / "released/release.h", HEADER.format(namespace=namespace, version=version))
@@ -72,5 +73,4 @@ def extract(version: str, out: Path) -> None:
 
 
 if __name__ == "__main__":
-    extract(last_release.VERSION, Path(sys.argv[1], "last"))
-    extract(last_release.OLDER_VERSION, Path(sys.argv[1], "older"))
+    extract(Path(sys.argv[1]))

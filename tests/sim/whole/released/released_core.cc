@@ -1,8 +1,6 @@
 // Converts events and effects between the two cores. Messages cross as their bytes, so both codecs take part.
-// This file is compiled once for each release. GUCCHO_OLDER_RELEASE omits what 0.3.0 lacks.
 #include "tests/sim/whole/released/released_core.h"
 
-#include <optional>
 #include <stdexcept>
 #include <variant>
 
@@ -27,7 +25,6 @@ auto shared_message(Decoded decoded) {
 
 // --- from the simulator to the old core ---
 
-#ifndef GUCCHO_OLDER_RELEASE
 old::TimelineHistory to_old(const cluster::TimelineHistory& history) {
   old::TimelineHistory out{.root = old::TimelineName(history.root.value),
                            .epoch = history.epoch,
@@ -37,7 +34,6 @@ old::TimelineHistory to_old(const cluster::TimelineHistory& history) {
   for (const auto& each : history.timelines) out.timelines.push_back({old::TimelineName(each.name.value), each.start});
   return out;
 }
-#endif
 
 old::Config to_old(const cluster::Config& config) {
   const cluster::Announce& announce = config.announce;
@@ -45,7 +41,7 @@ old::Config to_old(const cluster::Config& config) {
           .allow_replica_migration = config.allow_replica_migration,
           .require_full_coverage = config.require_full_coverage,
           .replica_no_failover = config.replica_no_failover,
-          .acknowledge_replica = config.acknowledge_replica,
+          .acknowledge_replica = config.acknowledge == cluster::Acknowledge::kReplica,
           .classic_voters = config.classic_voters,
           .announce = {.ip = announce.ip,
                        .tcp_port = announce.tcp_port,
@@ -64,6 +60,8 @@ old::Request to_old(const cluster::Request& request) {
           [](const Forget& r) -> R { return to::Forget{r.node}; },
           [](const ForgetOnProof& r) -> R { return to::ForgetOnProof{r.node}; },
           [](const AddSlots& r) -> R { return to::AddSlots{r.slots}; },
+          [](const DelSlots& r) -> R { return to::DelSlots{r.slots}; },
+          [](const BumpEpoch&) -> R { return to::BumpEpoch{}; },
           [](const SetConfigEpoch& r) -> R { return to::SetConfigEpoch{r.epoch}; },
           [](const Replicate& r) -> R { return to::Replicate{r.primary}; },
           [](const Failover& r) -> R { return to::Failover{static_cast<to::Failover::Mode>(r.mode), r.accepts_loss}; },
@@ -86,25 +84,20 @@ old::ReplicationStatus to_old(const cluster::ReplicationStatus& status) {
                              status.down_since, status.writes_stopped, status.diverged,
                              status.full_sync,  status.boot,           status.rule_version};
   for (const auto& replica : status.replicas) out.replicas.push_back({replica.node, replica.boot, replica.received});
-#ifndef GUCCHO_OLDER_RELEASE
   out.history = to_old(status.history);
-#endif
   return out;
 }
 
 old::DatasetLoaded to_old(const cluster::DatasetLoaded& loaded) {
   old::DatasetLoaded out{static_cast<old::DatasetLoaded::Outcome>(loaded.outcome), loaded.offset, loaded.non_empty,
                          loaded.outdated};
-#ifndef GUCCHO_OLDER_RELEASE
   out.history = to_old(loaded.history);
-#endif
   return out;
 }
 
-// Returns nullopt for an event that the release does not have.
-std::optional<old::Event> to_old(const cluster::Event& event) {
+old::Event to_old(const cluster::Event& event) {
   using namespace cluster;
-  using E = std::optional<old::Event>;
+  using E = old::Event;
   return std::visit(
       Overloaded{
           [](const Tick&) -> E { return old::Tick{}; },
@@ -125,15 +118,9 @@ std::optional<old::Event> to_old(const cluster::Event& event) {
           [](const DataDropped&) -> E { return old::DataDropped{}; },
           [](const WasAbsent& e) -> E { return old::WasAbsent{e.number, e.duration}; },
           [](const DiskStatus& e) -> E { return old::DiskStatus{e.error}; },
-#ifdef GUCCHO_OLDER_RELEASE
-          [](const SyncedFrom& e) -> E { return old::SyncedFrom{e.primary}; },
-          [](const Fitness& e) -> E { return old::Fitness{e.files_fail, e.stopping}; },
-          [](const FilesFound&) -> E { return std::nullopt; },
-#else
           [](const SyncedFrom& e) -> E { return old::SyncedFrom{e.primary, to_old(e.history)}; },
           [](const Fitness& e) -> E { return old::Fitness{e.files_fail, e.stopping, e.is_stalled}; },
           [](const FilesFound& e) -> E { return old::FilesFound{to_old(e.history)}; },
-#endif
           [](const auto&) -> E { throw std::logic_error("the released core has no conversion of this event"); },
       },
       event);
@@ -143,6 +130,7 @@ std::optional<old::Event> to_old(const cluster::Event& event) {
 
 cluster::NodeView to_new(const old::NodeView& node) {
   const released::bus::GenerationInfo& told = node.generation;
+  const released::bus::Release& release = node.version.release;
   return {.id = node.id,
           .ip = node.ip,
           .tcp_port = node.tcp_port,
@@ -155,7 +143,8 @@ cluster::NodeView to_new(const old::NodeView& node) {
           .link_up = node.link_up,
           .offset = node.offset,
           .shard_id = node.shard_id,
-          .version = {static_cast<cluster::PeerVersion::Server>(node.version.server), node.version.dialect},
+          .version = {.server = static_cast<cluster::PeerVersion::Server>(node.version.server),
+                      .release = {release.major, release.minor, release.patch}},
           .generation = {.generation = told.generation,
                          .base = told.base,
                          .awaiting_takeover = told.awaiting_takeover,
@@ -175,13 +164,8 @@ std::shared_ptr<const cluster::SlotTable> to_new(const old::SlotTable& table) {
 
 cluster::DownReason to_new(old::DownReason reason) {
   using To = cluster::DownReason;
-#ifdef GUCCHO_OLDER_RELEASE
-  constexpr To kByOldValue[] = {To::kNone,      To::kLoading,  To::kAwaitingTakeover,
-                                To::kRejoining, To::kMinority, To::kUncovered};
-#else
   constexpr To kByOldValue[] = {To::kNone,      To::kLoading,   To::kAwaitingTakeover, To::kAskingReplicas,
                                 To::kDuplicate, To::kRejoining, To::kMinority,         To::kUncovered};
-#endif
   return kByOldValue[static_cast<size_t>(reason)];
 }
 
@@ -190,9 +174,7 @@ class ConvertedCore final : public Core {
   explicit ConvertedCore(old::Member member) : member_(std::move(member)) {}
 
   cluster::Effects step(Instant now, UnixMillis wall, const cluster::Event& event) override {
-    const std::optional<old::Event> converted = to_old(event);
-    if (!converted) return {};
-    old::Effects effects = member_.step(now, wall, *converted);
+    old::Effects effects = member_.step(now, wall, to_old(event));
     cluster::Effects out{.immediate = convert(effects.immediate), .wake_at = effects.wake_at};
     if (!effects.after_persist.without_disk()) out.after_persist.mark_claim();
     const auto receipt = effects.persist.write([&](const old::PersistFile& file) {
@@ -241,14 +223,10 @@ std::shared_ptr<const cluster::View> ConvertedCore::convert(const old::View& vie
       .member_rule = {rule.version, rule.active, rule.closed, {}, rule.members, rule.losses},
       .members = view.members,
       .writes_paused = view.writes_paused});
-#ifdef GUCCHO_OLDER_RELEASE
-  for (const NodeId& id : rule.awaited) out->member_rule.awaited.push_back({.node = id});
-#else
   for (const auto& entry : rule.awaited) out->member_rule.awaited.push_back({entry.node, entry.boot});
   out->root = cluster::TimelineName(view.root.value);
   out->released_root = cluster::TimelineName(view.released_root.value);
-#endif
-  out->leftovers = SlotSet::where([](Slot) { return true; });  // a release asks for no proof after a move
+  out->leftovers = view.leftovers;
   for (const old::NodeView& node : view.nodes) out->nodes.push_back(to_new(node));
   return out;
 }
@@ -271,13 +249,7 @@ std::vector<cluster::Effect> ConvertedCore::convert(const std::vector<old::Effec
       [&](const old::PublishView& e) { add(PublishView{convert(*e.view)}); },
       [&](const old::SetReplicaOf& e) { add(SetReplicaOf{e.primary, e.reason}); },
       [&](const old::PromoteSelf& e) { add(PromoteSelf{e.reason}); },
-#ifdef GUCCHO_OLDER_RELEASE
-      [&](const old::DropKeysInSlots& e) { add(DropKeysInSlots{e.slots, discard::Proof::kEndedMove}); },
-#else
-      [&](const old::DropKeysInSlots& e) {
-        add(DropKeysInSlots{e.slots, e.may_be_last_copy ? discard::Proof::kNone : discard::Proof::kEndedMove});
-      },
-#endif
+      [&](const old::DropKeysInSlots& e) { add(DropKeysInSlots{e.slots, e.proof}); },
       [&](const old::PauseWrites& e) { add(PauseWrites{e.until}); },
       [&](const old::ResumeWrites&) { add(ResumeWrites{}); },
       [&](const old::PresenceConfirmed& e) { add(PresenceConfirmed{e.number}); },
@@ -299,14 +271,8 @@ Result<std::unique_ptr<Core>> make_core(const cluster::Config& config, const Dis
 
 }  // namespace
 
-#ifdef GUCCHO_OLDER_RELEASE
-ReleasedCore older_release() {
-  return {.version = released::kVersion, .make = make_core, .keeps_histories = false};
-}
-#else
 ReleasedCore last_release() {
   return {.version = released::kVersion, .make = make_core};
 }
-#endif
 
 }  // namespace guccho::sim

@@ -1,4 +1,4 @@
-// The cluster cores of releases, behind the interface of the present one.
+// The cluster core of the last release, behind the interface of the present one.
 #pragma once
 
 #include <string_view>
@@ -10,11 +10,9 @@ namespace guccho::sim {
 struct ReleasedCore {
   std::string_view version;
   CoreFactory make = nullptr;
-  bool keeps_histories = true;
 };
 
-// tests/compat/last_release.py names both releases. The older one has no timeline histories.
+// tests/compat/last_release.py names that release.
 ReleasedCore last_release();
-ReleasedCore older_release();
 
 }  // namespace guccho::sim

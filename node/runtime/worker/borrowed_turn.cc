@@ -1,0 +1,60 @@
+// Small jobs that another thread does for a sleeping worker, since a wake-up would cost more than the job.
+#include "node/base/clock.h"
+#include "node/runtime/worker/worker.h"
+
+namespace guccho::runtime {
+namespace {
+
+// A larger batch is worth a wake-up, since the next one is then read while the worker applies this one.
+constexpr size_t kMostBorrowedCommands = 255;
+constexpr size_t kMostBorrowedBytes = size_t{128} << 10;
+
+}  // namespace
+
+// The lock is empty unless the worker sleeps, and its own turn would have nothing to do before the job.
+std::unique_lock<std::mutex> Worker::begin_borrowed_turn() {
+  std::unique_lock borrowed = sleep_lock_.borrow();
+  if (!borrowed || node_.exclusive.requested() || node_.shutdown.is_stopping() || mailbox_.has_input() ||
+      routes_version_ != node_.routes.version() || memory_gate_.needs_turn() || output_.was_fenced()) {
+    return {};
+  }
+  clock_ = {.now = wall_now(), .command_start = nanos_now()};
+  databases_.set_access_clock(clock_.now);
+  return borrowed;
+}
+
+// The worker is woken for the work that its timeout does not know of.
+void Worker::end_borrowed_turn(uint64_t start) {
+  mailbox_.flush();
+  stats_.loop_busy_nanos.add(nanos_now() - start);
+  if (sleep_lock_.take_work() || !connections_.scheduled().empty() || !connections_.closed().empty() ||
+      !tracking_.changed.empty() || mailbox_.has_input() || memory_gate_.needs_turn() ||
+      databases_.sum(&store::Keyspace::pending_frees) > 0) {
+    wake();
+  }
+}
+
+// Serving a blocked client may need the exclusive section, which takes the worker's own thread.
+bool Worker::apply_in_borrowed_turn(dataset::Batch& batch) {
+  if (!batch.has_only_short_commands() || batch.size() > kMostBorrowedCommands || batch.bytes() > kMostBorrowedBytes)
+    return false;
+  const std::unique_lock borrowed = begin_borrowed_turn();
+  if (!borrowed || !applies_.empty() || !blocked().empty()) return false;
+  const uint64_t start = clock_.command_start;
+  batch.apply(*this);
+  applied_batches_.fetch_add(1, std::memory_order_release);
+  finish_unit();
+  end_borrowed_turn(start);
+  return true;
+}
+
+void Worker::send_released_replies(size_t& connections_left) {
+  if (!output_.take_released()) return;
+  const std::unique_lock borrowed = begin_borrowed_turn();
+  if (!borrowed || !connections_.scheduled().empty() || output_.waiting_connections() > connections_left) return wake();
+  connections_left -= output_.waiting_connections();
+  output_.flush();
+  end_borrowed_turn(clock_.command_start);
+}
+
+}  // namespace guccho::runtime
