@@ -198,6 +198,9 @@ Command parse_plugin(int argc, const char* const* argv) {
   add("failover", Plugin::Verb::kFailover, "make a replica its shard's primary, without a lost write")
       ->add_option("pod", out.name, "the replica's pod")
       ->required();
+  add("replace", Plugin::Verb::kReplace, "give a node a new pod and a new volume, once a successor has its keys")
+      ->add_option("pod", out.name, "the node's pod")
+      ->required();
   add("restart", Plugin::Verb::kRestart, "restart all nodes, replicas first")->add_option("name", out.name, kCluster)->required();
   add("cli", Plugin::Verb::kCli, "redis-cli on the router port; its arguments follow --")->add_option("name", out.name, kCluster);
   add_plugin_top(*add("top", Plugin::Verb::kTop, kTopHelp), out);

@@ -59,9 +59,9 @@ struct Down {
 struct List {};
 // A command of `kubectl guccho`.
 struct Plugin {
-  enum class Verb { kStatus, kFailover, kRestart, kCli, kBackup, kRestore, kRewind, kRecover, kTop };
+  enum class Verb { kStatus, kFailover, kReplace, kRestart, kCli, kBackup, kRestore, kRewind, kRecover, kTop };
   Verb verb = Verb::kStatus;
-  std::string name;  // of a pod for kFailover, else of the RedisCluster; empty: the only one
+  std::string name;  // of a pod for kFailover and kReplace, else of the RedisCluster; empty: the only one
   std::vector<std::string> kubectl_flags;
   std::vector<std::string> arguments;  // for redis-cli
   std::string store;                   // empty: the one that the cluster names

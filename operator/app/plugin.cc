@@ -1,4 +1,4 @@
-// The commands of `kubectl guccho`: status, failover, restart, cli, top. plugin_backups has the others.
+// The commands of `kubectl guccho`: status, failover, replace, restart, cli, top. plugin_backups has the others.
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -12,6 +12,7 @@
 #include "operator/app/plugin_backups.h"
 #include "operator/app/run.h"
 #include "operator/app/table.h"
+#include "operator/backend/kubernetes/json_path.h"
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/model/fields.h"
 #include "operator/model/parse.h"
@@ -129,6 +130,23 @@ int fail_over(const Kubectl& kubectl, const std::string& pod) {
   return 0;
 }
 
+int ask_for_replacement(const Kubectl& kubectl, const std::string& name) {
+  const Result<nlohmann::json> pod = kubectl.object_of({"get", "pod", name});
+  if (!pod) return complain(pod.error().text);
+  const std::string& owner = kubernetes::string_at(*pod, {"metadata", "labels", kubernetes::kClusterLabel});
+  const std::optional<InstanceId> place = kubernetes::place_of_pod(owner, name);
+  if (!place) return complain(name + " is no node of a RedisCluster");
+  const Result<RedisCluster> cluster = fetch_cluster(kubectl, owner);
+  if (!cluster) return complain(cluster.error().text);
+  if (place->ordinal >= cluster->spec.shard_size()) return complain(name + " is a temporary pod, and leaves by itself");
+  const std::string mark = fmt::format("{}=true", kubernetes::kReplaceAnnotation);
+  if (const auto done = kubectl.output_of({"annotate", "--overwrite", "pod", name, mark}); !done)
+    return complain(done.error().text);
+  say(fmt::format("{}: the operator replaces this pod and its volume{}. `kubectl guccho status {}` shows the progress",
+                  name, cluster->spec.paused ? ", once spec.paused is removed" : "", owner));
+  return 0;
+}
+
 int ask_for_restart(const Kubectl& kubectl, const RedisCluster& cluster) {
   const std::string mark = fmt::format("{}={}", kRestartAnnotation, time_text(wall_clock()));
   const auto done = kubectl.output_of({"annotate", "--overwrite", "redisclusters.guccho.io", cluster.key.name, mark});
@@ -157,6 +175,7 @@ int open_cli(const Kubectl& kubectl, const RedisCluster& cluster, const Plugin& 
 int run(const Plugin& command) {
   const Kubectl kubectl(command.kubectl_flags);
   if (command.verb == Plugin::Verb::kFailover) return fail_over(kubectl, command.name);
+  if (command.verb == Plugin::Verb::kReplace) return ask_for_replacement(kubectl, command.name);
   const Result<bool> is_gone = lacks_cluster(kubectl, command);
   if (!is_gone) return complain(is_gone.error().text);
   if (*is_gone) return run_without_cluster(kubectl, command);

@@ -116,7 +116,8 @@ void add_plugin_recover(CLI::App& command, Plugin& out) {
 
 std::string conflict_of_plugin_flags(const Plugin& command) {
   using enum Plugin::Verb;
-  if (command.verb == kStatus || command.verb == kFailover || command.verb == kRestart || command.verb == kCli)
+  if (command.verb == kStatus || command.verb == kFailover || command.verb == kReplace || command.verb == kRestart ||
+      command.verb == kCli)
     return "";
   if (!command.arguments.empty()) return "this command takes no arguments after --";
   if (command.verb == kRestore && !has_job_flag(command, {"--match=", "--db="}))

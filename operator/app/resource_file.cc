@@ -5,6 +5,7 @@
 
 #include <cstdio>
 #include <filesystem>
+#include <utility>
 
 #include "node/supervise/files.h"
 #include "operator/app/local_archive.h"
@@ -72,13 +73,13 @@ Result<LocalResources> local_resource_of(const std::string& text, const std::fil
   }
   auto store = store_flags_of(*cluster, text, directory);
   if (!store) return std::unexpected(store.error());
-  return LocalResources{std::move(*cluster), std::move(*users), std::move(*store), names_persistence_mode(text)};
+  return LocalResources{std::move(*cluster), std::move(*users), std::move(*store)};
 }
 
 }  // namespace
 
 void LocalResources::choose_persistence_mode(const RedisCluster* present) {
-  if (names_persistence_mode) return;
+  if (!std::exchange(cluster.spec.persistence.lacks_mode, false)) return;
   cluster.spec.persistence.mode = present != nullptr ? present->spec.persistence.mode : PersistenceMode::kLog;
 }
 

@@ -13,7 +13,6 @@ struct LocalResources {
   RedisCluster cluster;
   std::vector<RedisUser> users;
   std::vector<std::string> store_flags;  // of the archive; empty: there is none
-  bool names_persistence_mode = false;
 
   // Where the file names no mode, a new cluster gets the AOF, and `present` keeps the mode that it has.
   void choose_persistence_mode(const RedisCluster* present);

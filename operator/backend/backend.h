@@ -30,6 +30,9 @@ class Backend {
  public:
   virtual ~Backend() = default;
 
+  // Fills in what spec.persistence leaves out, and records it in the status. Each round, before all other calls.
+  virtual Status choose_persistence(RedisCluster& /*cluster*/) { return {}; }
+
   // All places of this cluster, those beyond the desired size included. An error, like complete=false, means unknown.
   // The status names the runs whose end is asked for. Later acts are based on this look: what changed since in a way that
   // matters to them is a Conflict.
@@ -69,8 +72,10 @@ class Backend {
   virtual Answer ensure_shard(const RedisCluster& cluster, int shard, int size, const std::string& revision,
                               const CallContext& call) = 0;
 
-  // The next pod of this shard must start on this machine; empty: on any. Running pods stay where they are.
-  virtual Answer steer(const ObjectKey& /*cluster*/, int /*shard*/, const std::string& /*machine*/, const CallContext& /*call*/) {
+  // Makes the place after a shard's last one, with the shard's newest revision and the storage that new places get. The
+  // rules that keep the shard's pods apart do not keep it from `replaced`. The place is gone when its pod is.
+  virtual Answer start_successor(const RedisCluster& /*cluster*/, InstanceId /*place*/, InstanceId /*replaced*/,
+                                 const CallContext& /*call*/) {
     return Answer::refused("this world has one machine");
   }
 

@@ -26,8 +26,7 @@ bool is_grave(const Step& step) {
 
 bool is_routine(const Step& step) {
   return std::holds_alternative<EnsureShard>(step) || std::holds_alternative<Meet>(step) ||
-         std::holds_alternative<Replicate>(step) || std::holds_alternative<Forget>(step) ||
-         std::holds_alternative<Steer>(step);
+         std::holds_alternative<Replicate>(step) || std::holds_alternative<Forget>(step);
 }
 
 bool is_note(const Hold& hold, const RedisClusterStatus& status) {

@@ -32,7 +32,7 @@ class Executor {
   Answer operator()(const EnsureShard& s) {
     return backend_.ensure_shard(cluster_, s.shard, s.size, s.revision, call_);
   }
-  Answer operator()(const Steer& s) { return backend_.steer(cluster_.key, s.shard, s.machine, call_); }
+  Answer operator()(const StartSuccessor& s) { return backend_.start_successor(cluster_, s.place, s.replaced, call_); }
   Answer operator()(const RemoveHighest& s) {
     return backend_.remove_highest(cluster_.key, s.place, s.incarnation, call_);
   }

@@ -12,7 +12,7 @@ Millis Pacer::patience(const Step& step) {
   if (std::holds_alternative<Hibernate>(step) || std::holds_alternative<Wake>(step)) return Millis(1000);
   if (std::holds_alternative<Meet>(step)) return Millis(1500);
   if (std::holds_alternative<EnsureShard>(step) || std::holds_alternative<RemoveHighest>(step)) return Millis(1000);
-  if (std::holds_alternative<SetMaxmemory>(step)) return Millis(1000);
+  if (std::holds_alternative<StartSuccessor>(step) || std::holds_alternative<SetMaxmemory>(step)) return Millis(1000);
   if (std::holds_alternative<CancelMove>(step) || std::holds_alternative<Resize>(step)) return Millis(1000);
   return Millis(0);
 }

@@ -90,7 +90,7 @@ bool is_world_step(const Step& step) {
 
 bool makes_places(const Step& step) {
   return std::holds_alternative<EnsureShard>(step) || std::holds_alternative<Restart>(step) ||
-         std::holds_alternative<ReplaceVolume>(step);
+         std::holds_alternative<StartSuccessor>(step) || std::holds_alternative<ReplaceVolume>(step);
 }
 
 bool needs_no_new_place(const Step& step) {
@@ -254,7 +254,8 @@ Outcome Reconciler::run_round(const ObjectKey& key, std::stop_token stop) {
   RedisCluster cluster = stored;
   resolve_release(cluster, options_.release);
 
-  auto observed = observe(parts_.backend, parts_.nodes, cluster, options_, stop);
+  const Status chosen = parts_.backend.choose_persistence(cluster);
+  auto observed = chosen ? observe(parts_.backend, parts_.nodes, cluster, options_, stop) : std::unexpected(chosen.error());
   if (!observed) {
     say(cluster, state, Event::Severity::kWarning, "ObserveFailed", observed.error().text);
     return failure(observed.error().text);

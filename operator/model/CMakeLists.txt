@@ -13,7 +13,7 @@ file(READ ${store_crd} GUCCHO_STORE_CRD_YAML)
 configure_file(crd.cc.in ${CMAKE_CURRENT_BINARY_DIR}/crd.cc @ONLY)
 
 guccho_library(guccho_operator_model COLD
-  SOURCES cron.cc fields.cc names.cc parse.cc print.cc releases.cc render.cc rules.cc schema.cc
+  SOURCES cron.cc fields.cc names.cc parse.cc persistence.cc print.cc releases.cc render.cc rules.cc schema.cc
     archive_flags.cc peer_table.cc refused_field.cc yaml.cc
     ${CMAKE_CURRENT_BINARY_DIR}/crd.cc
   DEPS guccho_base guccho_config guccho_slots guccho_timelines absl::time nlohmann_json::nlohmann_json yaml-cpp PkgConfig::RE2)

@@ -36,6 +36,7 @@ inline constexpr ConditionKind kConditions[] = {
     {.type = "ScaleInBlocked", .is_fault = true},
     {.type = "ScaleOutBlocked", .is_fault = true},
     {.type = "RebalanceBlocked", .is_fault = true},
+    {.type = "ReplacementBlocked"},
     {.type = "Paused", .is_note = true, .while_down = WhileDown::kKept},
     {.type = "Hibernated", .is_note = true},
     {.type = "HibernationBlocked"},
@@ -71,6 +72,7 @@ inline constexpr ConditionKind kConditions[] = {
     {.type = "PersistenceFailing"},
     {.type = "PersistenceUnavailable"},
     {.type = "StorageUnchanged"},
+    {.type = "ForeignVolume"},
     {.type = "ClaimDeleted"},
     {.type = "NodeIncomplete", .stalls = Stalls::kNever},
     {.type = "ForeignKeys"},
@@ -103,9 +105,8 @@ inline constexpr ConditionKind kConditions[] = {
 
 // A Trouble with one of these reasons stalls so, whatever its type.
 inline constexpr std::pair<std::string_view, Stalls> kStallsByReason[] = {
-    {"NoStorage", Stalls::kNever},
-    {"EarlierOwner", Stalls::kIfItLasts},
-    {"SecretMissing", Stalls::kIfItLasts},
+    {"NoStorage", Stalls::kNever},          {"NoFiles", Stalls::kNever},          {"CannotGrow", Stalls::kNever},
+    {"NotProvisioned", Stalls::kIfItLasts}, {"EarlierOwner", Stalls::kIfItLasts}, {"SecretMissing", Stalls::kIfItLasts},
 };
 
 // A type that a newer operator has written gets the defaults.

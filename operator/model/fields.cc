@@ -55,7 +55,9 @@ struct ServiceFields : Plain {
 };
 
 constexpr OneOf kVolumeStates = {VolumeChange::State::kCurrent, VolumeChange::State::kUnconfirmed,
-                                 VolumeChange::State::kTooSmall, VolumeChange::State::kReplacing};
+                                 VolumeChange::State::kTooSmall, VolumeChange::State::kReplacing,
+                                 VolumeChange::State::kForeign};
+constexpr OneOf kPersistenceModes = {PersistenceMode::kNone, PersistenceMode::kSnapshot, PersistenceMode::kLog};
 
 // The times between an archive's windows. They follow from the windows, so they are only printed.
 struct Gaps {
@@ -128,8 +130,7 @@ constexpr auto kFields<StorageSpec> = std::tuple{
 
 template <>
 constexpr auto kFields<PersistenceSpec> = std::tuple{
-    Field("mode", &PersistenceSpec::mode, kAlways,
-          OneOf{PersistenceMode::kNone, PersistenceMode::kSnapshot, PersistenceMode::kLog}),
+    Field("mode", &PersistenceSpec::mode, kAlways, kPersistenceModes),
     Field("storage", &PersistenceSpec::storage, kAlways),
 };
 
@@ -143,6 +144,7 @@ template <>
 constexpr auto kFields<PlacementSpec> = std::tuple{
     Field("topologyKey", &PlacementSpec::topology_key, kAlways),
     Field("required", &PlacementSpec::required, kAlways),
+    Field("replaceAfterSeconds", &PlacementSpec::replace_after_seconds),
     Field("spread", &PlacementSpec::spread),
 };
 
@@ -352,6 +354,21 @@ constexpr auto kFields<PodMove> = std::tuple{
 };
 
 template <>
+constexpr auto kFields<Replacement> = std::tuple{
+    Field(kInline, &Replacement::place, kAlways),
+    Field("reason", &Replacement::why, kAlways,
+          OneOf{Replacement::Why::kStranded, Replacement::Why::kAsked, Replacement::Why::kDrain,
+                Replacement::Why::kVolume, Replacement::Why::kPlacement}),
+};
+
+template <>
+constexpr auto kFields<PersistenceInForce> = std::tuple{
+    Field("mode", &PersistenceInForce::mode, kAlways, kPersistenceModes),
+    Field("size", &PersistenceInForce::size),
+    Field("sizeIsChosen", &PersistenceInForce::size_is_chosen),
+};
+
+template <>
 constexpr auto kFields<VolumeChange> = std::tuple{
     Field("state", &VolumeChange::state, kAlways, IfAbsent(VolumeChange::State::kUnconfirmed, kVolumeStates)),
     Field("size", &VolumeChange::size),
@@ -486,6 +503,7 @@ constexpr auto kFields<NodeSummary> = std::tuple{
     Field("keys", &NodeSummary::keys),
     Field("lastWrite", &NodeSummary::last_write),
     Field("copySetAside", &NodeSummary::has_set_aside),
+    Field("missedLoss", &NodeSummary::missed_loss),
     Field("lastLoss", &NodeSummary::last_loss, kIfSet, Lenient()),
     Field("maxmemoryLowered", &NodeSummary::maxmemory_lowered),
     Field("silent", &NodeSummary::is_silent),
@@ -519,7 +537,9 @@ constexpr auto kFields<RedisClusterStatus> = std::tuple{
     Field("rebalanced", &RedisClusterStatus::rebalanced),
     Field("restarted", &RedisClusterStatus::restarted),
     Field("extraReplicaInShard", &RedisClusterStatus::extra_replica, kIfSet, kCount),
+    Field("replacements", &RedisClusterStatus::replacements),
     Field("podMove", &RedisClusterStatus::pod_move),
+    Field("persistence", &RedisClusterStatus::persistence),
     Field("volumes", &RedisClusterStatus::volumes),
     Field("hibernation", &RedisClusterStatus::hibernation),
     Field("live", &RedisClusterStatus::live),
@@ -579,6 +599,7 @@ bool matches_any(const std::vector<std::string>& patterns, std::string_view name
 Result<RedisCluster> cluster_of(const nlohmann::json& admitted) {
   RedisCluster out;
   if (const Status read = field_table::Plain::read(admitted, out); !read) return std::unexpected(read.error());
+  out.spec.persistence.lacks_mode = !admitted.at("spec").at("persistence").contains("mode");
   out.deleting = admitted.at("metadata").contains("deletionTimestamp");
   std::erase_if(out.annotations,
                 [&](const auto& annotation) { return !matches_any(out.spec.inherited_annotations, annotation.first); });
@@ -588,6 +609,7 @@ Result<RedisCluster> cluster_of(const nlohmann::json& admitted) {
 std::string to_json(const RedisCluster& cluster) {
   nlohmann::ordered_json out = {{"apiVersion", kApiVersion}, {"kind", kKind}};
   out.update(field_table::Plain::print(cluster));
+  if (cluster.spec.persistence.lacks_mode) out["spec"]["persistence"].erase("mode");
   return out.dump(2);
 }
 

@@ -123,6 +123,13 @@ struct Instance {
   // Its life may not show this yet: its machine is silent, its StatefulSet is deleted, or the node stops by itself.
   bool end_is_ordered = false;
   bool has_outdated_volume = false;  // the spec asks for another class, a smaller size, or a first claim
+  bool has_deleted_volume = false;   // its claim goes when this pod ends
+  bool replacement_asked = false;    // by a person, for this pod
+  // The operator has made this pod outside of its shard's StatefulSet. The place exists only while the pod does.
+  bool is_successor = false;
+  // Since this time its machine is silent, or no machine takes the pod with the volume that it has.
+  std::optional<UnixMillis> stranded_since = {};
+  bool machine_may_return = false;  // the machine of its last run still exists, and is not marked as out of service
 
   bool is_going() const { return end_is_ordered || std::holds_alternative<Terminating>(life); }
   friend bool operator==(const Instance&, const Instance&) = default;
@@ -183,9 +190,11 @@ struct World {
   uint64_t memory_limit = 0;
   bool has_pods = false;                  // places are pods, and people know them by the pods' names
   std::vector<InstanceId> unused_claims;  // places that do not exist, and whose claim may hold data
-  // Machines that could take a pod, ascending. Listed only while the cluster's placement is limited.
-  std::vector<std::string> open_machines;
-  std::map<int, std::string> steered;  // shards whose next pod must start on this machine
+  // Places whose claim may hold data, and was not used by this cluster. Once the cluster has started, a pod on such a
+  // claim is Pending, whatever it runs.
+  std::set<InstanceId> foreign_claims;
+  // The zone of each machine that could take a pod. Listed only while a pod may have to move.
+  std::map<std::string, std::string> open_machines;
   std::set<int> outdated_claim_templates;  // shards whose next pod would get an outdated volume
   std::string growing_volume;              // in words: a volume that lacks the spec's size; empty: none does
   std::set<int> hibernated_shards;

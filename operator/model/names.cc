@@ -105,8 +105,13 @@ std::string_view to_string(Phase phase) {
 }
 
 std::string_view to_string(VolumeChange::State state) {
-  constexpr std::array<std::string_view, 4> kNames = {"Current", "Unconfirmed", "TooSmall", "Replacing"};
+  constexpr std::array<std::string_view, 5> kNames = {"Current", "Unconfirmed", "TooSmall", "Replacing", "Foreign"};
   return kNames.at(static_cast<size_t>(state));
+}
+
+std::string_view to_string(Replacement::Why why) {
+  constexpr std::array<std::string_view, 5> kNames = {"Stranded", "Asked", "Drain", "Volume", "Placement"};
+  return kNames.at(static_cast<size_t>(why));
 }
 
 std::string_view to_string(Hibernation::State state) {

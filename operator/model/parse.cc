@@ -201,16 +201,6 @@ Result<RedisCluster> parse_manifest(std::string_view bytes) {
   return with_line(cluster.error(), document->lines);
 }
 
-bool names_persistence_mode(std::string_view bytes) {
-  const auto text = utf8_of(bytes);
-  if (!text) return false;
-  auto documents = documents_of(*text);
-  if (!documents) return false;
-  const auto document = the_cluster(without_lists(std::move(*documents)));
-  const json::json_pointer mode("/spec/persistence/mode");
-  return document && document->value.contains(mode) && !document->value.at(mode).is_null();
-}
-
 Result<std::vector<RedisUser>> parse_users(std::string_view bytes) {
   const auto text = utf8_of(bytes);
   if (!text) return std::unexpected(text.error());

@@ -21,9 +21,6 @@ Result<RedisCluster> parse_resource(std::string_view text);
 // must be ...".
 Result<RedisCluster> parse_manifest(std::string_view bytes);
 
-// Whether the RedisCluster of such a file gives spec.persistence.mode, which parse_manifest() fills in otherwise.
-bool names_persistence_mode(std::string_view bytes);
-
 // The RedisUsers of such a file.
 Result<std::vector<RedisUser>> parse_users(std::string_view bytes);
 

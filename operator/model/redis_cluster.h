@@ -2,6 +2,7 @@
 // The schema (types, defaults, limits, unknown fields) is the CRD file alone: see operator/model/parse.h.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -14,6 +15,7 @@
 #include "operator/model/access.h"
 #include "operator/model/hibernation.h"
 #include "operator/model/instance.h"
+#include "operator/model/replacement.h"
 #include "operator/model/volume_change.h"
 
 namespace guccho::ops {
@@ -52,7 +54,16 @@ struct StorageSpec {
 struct PersistenceSpec {
   PersistenceMode mode = PersistenceMode::kNone;
   StorageSpec storage;
+  bool lacks_mode = false;  // the resource names none, and nothing has chosen one yet
   friend bool operator==(const PersistenceSpec&, const PersistenceSpec&) = default;
+};
+
+// The mode and the size that a cluster runs with, whether the spec names them or not (persistence.h).
+struct PersistenceInForce {
+  PersistenceMode mode = PersistenceMode::kNone;
+  std::string size;  // empty: no volumes
+  bool size_is_chosen = false;
+  friend bool operator==(const PersistenceInForce&, const PersistenceInForce&) = default;
 };
 
 // Kubernetes quantities, empty where not given. Locally limits.cpu and limits.memory become io-threads and maxmemory.
@@ -90,6 +101,7 @@ struct PlacementSpec {
   std::string topology_key = "kubernetes.io/hostname";
   bool required = false;  // a pod that would sit beside another one of its shard stays Pending
   std::optional<bool> spread = std::nullopt;  // see spreads_pods()
+  std::optional<int> replace_after_seconds = std::nullopt;  // no part of a revision
   friend bool operator==(const PlacementSpec&, const PlacementSpec&) = default;
 };
 
@@ -198,6 +210,7 @@ struct NodeSummary {
   uint64_t keys = 0;              // when it last served slots: the measure of a loss
   std::string last_write = {};    // its timeline history up to the last write that it served or followed
   bool has_set_aside = false;     // a whole copy, or the keys of slots
+  bool missed_loss = false;       // its shard has lost data since it last answered, and its files may have that data
   std::optional<UnixMillis> last_loss;  // the time of the last loss that it told of, so that each counts once
   bool maxmemory_lowered = false;       // by the operator, for this run: a cache shrinks before its rollout
   bool is_silent = false;               // it did not answer, so the other fields are its last known ones
@@ -300,8 +313,10 @@ struct RedisClusterStatus {
   std::optional<Moves> moves;  // none: every slot is where it shall be
   std::string rebalanced;      // the last value of RedisCluster::rebalance that was carried out
   std::string restarted;       // the last value of RedisCluster::restart that was taken up
-  std::optional<int> extra_replica;  // this shard has one more replica for a while, so that it never has one copy
+  std::optional<int> extra_replica;  // this shard has one more replica for its restart, so that it never has one copy
+  std::vector<Replacement> replacements;  // at most one for each shard, ascending
   std::optional<PodMove> pod_move;
+  std::optional<PersistenceInForce> persistence;  // none: the nodes are no pods
   std::optional<VolumeChange> volumes;  // none: the nodes are no pods
   std::optional<Hibernation> hibernation;
   std::optional<LiveStatus> live;  // none: not all nodes have had the same live settings yet
@@ -346,6 +361,22 @@ inline bool spreads_pods(const RedisCluster& cluster) {
 
 inline bool replaces_volumes(const RedisClusterStatus& status) {
   return status.volumes && status.volumes->state == VolumeChange::State::kReplacing;
+}
+
+// Null: no member of this shard is replaced.
+inline const Replacement* replacement_in(const std::vector<Replacement>& replacements, int shard) {
+  const auto found = std::ranges::find(replacements, shard, [](const Replacement& each) { return each.place.shard; });
+  return found == replacements.end() ? nullptr : &*found;
+}
+
+// Whether this shard has a place beyond those of the spec, for an extra replica or a successor.
+inline bool has_extra_place(const RedisClusterStatus& status, int shard) {
+  return status.extra_replica == shard || replacement_in(status.replacements, shard) != nullptr;
+}
+
+// A cluster may start from the volumes of an earlier one only until its slots have had their owners once.
+inline bool is_starting(const RedisClusterStatus& status) {
+  return status.shards == 0;
 }
 
 // A name of all that a node process is started with apart from its place and addresses: equal text, no restart needed.

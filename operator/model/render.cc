@@ -57,6 +57,10 @@ int64_t quantity_millis(std::string_view quantity) {
   return millis >= 9.2e18 ? int64_t{9'200'000'000'000'000'000} : static_cast<int64_t>(millis);
 }
 
+uint64_t quantity_bytes(std::string_view quantity) {
+  return static_cast<uint64_t>(quantity_millis(quantity) / 1000);
+}
+
 bool needs_restart(std::string_view directive) {
   // A pod's grace period follows the first. The operator's own lines, which come later, replace the other two.
   constexpr std::array<std::string_view, 3> kOfPods = {"shutdown-timeout", "shutdown-linger",

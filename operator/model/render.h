@@ -34,5 +34,6 @@ Directives limit_directives(const RedisClusterSpec& spec);
 
 // Bytes, or thousandths of a unit: "1.5Gi" is 1610612736000 millis. The text has passed the schema.
 int64_t quantity_millis(std::string_view quantity);
+uint64_t quantity_bytes(std::string_view quantity);
 
 }  // namespace guccho::ops

@@ -26,12 +26,9 @@ constexpr std::array<KnownRule, 14> kKnownRules = {{
      [](const json& self) {
        return self.at("primaries").get<int64_t>() * (1 + self.at("replicasPerPrimary").get<int64_t>()) <= 1000;
      }},
-    {"!has(self.hibernate) || !self.hibernate || (self.persistence.mode != 'none' && "
-     "has(self.persistence.storage.size))",
+    {"!has(self.hibernate) || !self.hibernate || !has(self.persistence.mode) || self.persistence.mode != 'none'",
      [](const json& self) {
-       const json& persistence = self.at("persistence");
-       return !self.value("hibernate", false) ||
-              (persistence.at("mode") != "none" && persistence.at("storage").contains("size"));
+       return !self.value("hibernate", false) || self.at("persistence").value("mode", "") != "none";
      }},
     {"!has(self.linearizableReads) || !self.linearizableReads || !has(self.acknowledge) || "
      "self.acknowledge != 'primary'",

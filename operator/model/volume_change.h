@@ -13,6 +13,7 @@ struct VolumeChange {
     kUnconfirmed,  // the volumes differ, and this operator has seen no edit that asked for that
     kTooSmall,     // the data does not fit
     kReplacing,
+    kForeign,  // a claim of another cluster is in the way
   };
   State state = State::kCurrent;
   // The spec's values that the state is about.

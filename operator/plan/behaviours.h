@@ -38,16 +38,21 @@ struct Draft {
   // A node that cannot be restarted without a loss; others may go on.
   std::optional<Hold> rollout_blocked;
   std::optional<std::string> rollout_waits;  // for what, in words
+  std::string revision_of_successors;        // the rollout leaves its restarts to the replacements; empty: it does not
   bool batch_waits = false;                  // a batch of restarts waits for the failover of this plan
   std::map<NodeId, bool> maxmemory_lowered;  // of the nodes where that changes
   std::optional<Hold> volumes_blocked;       // by something that a person must change
-  std::string volumes_wait;                  // for what, in words
+  std::optional<Hold> replacement_blocked;   // by something that a person must change
+  std::optional<Hold> replacing;             // the first member that is or will be replaced, and what that waits for
+  std::string volumes_wait;                  // for what the change of volumes waits, in words
+  std::set<InstanceId> foreign_claims;       // they are in the way of a pod
   std::optional<Hold> hibernation_blocked;   // by something that a person must change
   std::string hibernation_waits;             // for what, in words
   std::optional<VolumeChange> volumes;
-  // For the next status. These five begin as the last one has them.
+  // For the next status. These six begin as the last one has them.
   std::optional<Hibernation> hibernation;
   std::optional<int> extra_replica;
+  std::vector<Replacement> replacements;
   std::optional<PodMove> pod_move;
   std::vector<MoveOrder> move_orders;
   std::vector<int> receivers;
@@ -90,7 +95,7 @@ void leave_evicted(const Picture& picture, Draft& draft);
 void spread_primaries(const Picture& picture, Draft& draft);
 // Which machine's end would not, in words.
 std::optional<std::string> majority_on_one_machine(const Picture& picture);
-// pod_moves.cc: where hand-overs cannot do that, a replica's pod goes to another machine.
+// pod_moves.cc: chooses a pod to replace where hand-overs cannot do that, or where two copies share a machine.
 void move_pods(const Picture& picture, Draft& draft, UnixMillis now);
 
 // rollout.cc: a changed revision reaches every node. After all others, since it waits for what they do.
@@ -151,8 +156,7 @@ std::optional<Hold> unequal_clocks(const Picture& picture);
 std::optional<Hold> writes_at_risk(const Picture& picture);
 // The first node that cannot write its data files.
 std::optional<Hold> failing_files(const Picture& picture);
-// set_aside.cc. The member must answer.
-// Empty, or why the place must not be removed. The member need not answer.
+// set_aside.cc. Empty, or the words for the keys that this member, which must answer, has set aside.
 std::string keys_set_aside_at(const Picture& picture, const Member& member);
 std::optional<Hold> copies_set_aside(const Picture& picture);
 void add_news_of_set_aside(const Member& member, std::vector<News>& news);

@@ -62,10 +62,11 @@ bool CanaryTrial::is_running(const std::string& revision) const {
 
 bool CanaryTrial::awaits_canary(int shard, const Draft& draft) const {
   if (canary_ != nullptr) return false;
-  return draft.extra_replica == shard || std::ranges::any_of(picture_.members, [shard](const Member& member) {
+  return draft.extra_replica == shard || std::ranges::any_of(picture_.members, [&](const Member& member) {
            const Instance* instance = member.instance;
-           return member.place.shard == shard && instance != nullptr &&
-                  (instance->absent || instance->is_going() || instance->resizing.began);
+           if (member.place.shard != shard) return false;
+           if (instance == nullptr) return replacement_in(draft.replacements, shard) != nullptr;
+           return instance->absent || instance->is_going() || instance->resizing.began.has_value();
          });
 }
 

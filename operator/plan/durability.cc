@@ -4,12 +4,29 @@
 #include "operator/plan/behaviours.h"
 
 namespace guccho::ops {
+namespace {
+
+// Empty: the nodes keep an AOF.
+std::string lack_of_log(const Picture& picture) {
+  const PersistenceSpec& persistence = picture.desired.spec.persistence;
+  if (persistence.mode == PersistenceMode::kLog) return "";
+  // A mode that changes from `none` gets a chosen size.
+  const bool needs_size =
+      picture.observed.world.has_pods && persistence.storage.size.empty() && persistence.mode != PersistenceMode::kNone;
+  return fmt::format("a shard loses {} if all its nodes crash. Set spec.persistence.mode to log{}",
+                     persistence.mode == PersistenceMode::kNone ? "its keys" : "its last writes",
+                     needs_size ? ", and give spec.persistence.storage.size" : "");
+}
+
+}  // namespace
 
 std::optional<Hold> writes_at_risk(const Picture& picture) {
   const RedisClusterSpec& spec = picture.desired.spec;
   if (spec.acknowledge == Acknowledge::kPrimary) return std::nullopt;
-  const auto weaker_mode = [](const char* reason, const std::string& cause) {
-    return Hold{reason, cause + ", so replies wait for no replica, and a failover can lose the last writes"};
+  const std::string no_log = lack_of_log(picture);
+  const auto weaker_mode = [&](const char* reason, const std::string& cause) {
+    return Hold{reason, fmt::format("{}, so replies wait for no replica, and a failover can lose the last writes{}{}",
+                                    cause, no_log.empty() ? "" : ". Also, ", no_log)};
   };
   for (const Member& member : picture.members) {
     if (spec.acknowledge != Acknowledge::kAuto || !member.answers()) continue;
@@ -18,11 +35,7 @@ std::optional<Hold> writes_at_risk(const Picture& picture) {
     if (!member.status->acknowledge_fallback.empty() || member.status->version.starts_with("0.5."))
       return weaker_mode("OlderRelease", "a node runs a release before 0.6.0");
   }
-  if (spec.persistence.mode == PersistenceMode::kLog) return std::nullopt;
-  const bool needs_volumes = picture.observed.world.has_pods && spec.persistence.storage.size.empty();
-  return Hold{"NoLog", fmt::format("a shard loses {} if all its nodes crash. Set spec.persistence.mode to log{}",
-                                   spec.persistence.mode == PersistenceMode::kNone ? "its keys" : "its last writes",
-                                   needs_volumes ? ", and give spec.persistence.storage.size" : "")};
+  return no_log.empty() ? std::nullopt : std::optional(Hold{"NoLog", no_log});
 }
 
 }  // namespace guccho::ops

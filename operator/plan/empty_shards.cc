@@ -7,6 +7,7 @@
 
 #include "operator/plan/behaviours.h"
 #include "operator/plan/death.h"
+#include "operator/plan/last_copies.h"
 #include "operator/plan/voters.h"
 
 namespace guccho::ops {
@@ -31,8 +32,7 @@ std::optional<Hold> still_needed(const Picture& picture, const Member& member) {
     }
   }
   if (picture.migrates(member.id)) return Hold{"SlotsMove", fmt::format("a migration of {} runs", member.str())};
-  if (std::string keys = keys_set_aside_at(picture, member); !keys.empty())
-    return Hold{"KeysSetAside", std::move(keys)};
+  if (auto kept = last_copy_at(picture, member, Ends::kFiles)) return kept;
   if (member.answers()) {
     const NodeStatus& status = *member.status;
     if (!status.importing.empty()) return Hold{"SlotsMove", fmt::format("slots are open towards {}", member.str())};
@@ -41,8 +41,7 @@ std::optional<Hold> still_needed(const Picture& picture, const Member& member) {
       return Hold{"NoSyncedReplica", fmt::format("{} follows {}, which has no other replica in sync", member.str(),
                                                  picture.words.node(status.primary))};
     }
-    if (status.keys == 0) return std::nullopt;
-    return Hold{"HoldsKeys", fmt::format("{} still holds {} keys", member.str(), status.keys)};
+    return std::nullopt;
   }
   // It ended, or never ran. Keys may lie on its storage if it was a primary.
   const NodeSummary* before = picture.remembered(member.id);

@@ -1,6 +1,8 @@
 // Formation: every wanted place exists, and every slot gets an owner once all nodes know each other.
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "operator/plan/behaviours.h"
 #include "operator/plan/canary.h"
 #include "operator/plan/death.h"
@@ -54,15 +56,21 @@ void ensure_places(const Picture& picture, Draft& draft) {
   if (!picture.observed.world.complete) return;  // a place that is not listed may still exist
   const auto& given = picture.observed.world.revisions;
   for (int shard = 0; shard < picture.shards; ++shard) {
-    bool missing = false;
-    for (const Member& member : picture.members) {
-      missing |= member.wanted && member.place.shard == shard && member.instance == nullptr;
-    }
-    if (!missing) continue;
+    // A successor whose place the spec now wants becomes a pod of the StatefulSet.
+    const int size = picture.size + (picture.memory.extra_replica == shard ? 1 : 0);
+    const bool missing = std::ranges::any_of(picture.members_of(shard), [size](const Member& member) {
+      return member.wanted && member.place.ordinal < size && (member.instance == nullptr || member.instance->is_successor);
+    });
     // A newcomer runs what its shard runs; the rollout brings another revision to all of them in turn.
     const auto present = given.find(shard);
-    const std::string revision = present == given.end() ? CanaryTrial(picture).revision_for(shard) : present->second;
-    draft.add(EnsureShard{shard, picture.size_of(shard), revision});
+    const Replacement* replacement = replacement_in(picture.memory.replacements, shard);
+    const Member* successor = picture.at({shard, picture.size});
+    if (missing) {
+      const std::string revision = present == given.end() ? CanaryTrial(picture).revision_for(shard) : present->second;
+      draft.add(EnsureShard{shard, size, revision});
+    } else if (successor != nullptr && successor->instance == nullptr && present != given.end()) {
+      draft.add(StartSuccessor{successor->place, replacement != nullptr ? replacement->place : InstanceId{shard, 0}});
+    }
   }
 }
 

@@ -75,7 +75,11 @@ bool wake_shards(const Picture& picture, Draft& draft, UnixMillis now) {
 
 std::string change_before_hibernation(const Picture& picture, const Draft& draft) {
   if (picture.reshaping) return "the slots move first";
-  if (!draft.volumes_wait.empty() || draft.extra_replica || !draft.steps.empty()) return "other changes come first";
+  // A stranded member may never return.
+  const bool replaces = std::ranges::count(draft.replacements, Replacement::Why::kStranded, &Replacement::why) !=
+                        std::ssize(draft.replacements);
+  if (replaces || !draft.volumes_wait.empty() || draft.extra_replica || !draft.steps.empty())
+    return "other changes come first";
   if (!picture.observed.world.complete || !picture.formed_before) return "the cluster forms first";
   if (const auto transfer = running_transfer(picture.desired, picture.observed)) return transfer->message;
   for (const auto& [id, slots] : picture.owned()) {

@@ -51,6 +51,7 @@ Picture::Picture(const Observed& observed_in, const RedisCluster& desired_in)
   shards = shards_to_have();
   size = desired.spec.shard_size();
   if (!formed_before) take_in_earlier_nodes();
+  await_successors();
   reshaping = shall_reshape();
   for (const NodeSummary& node : memory.nodes) remembered_.emplace(node.id, &node);
   place_members();
@@ -84,8 +85,21 @@ void Picture::take_in_earlier_nodes() {
   std::vector<InstanceId> places = observed.world.unused_claims;
   for (const Instance& instance : observed.world.instances) places.push_back(instance.id);
   for (const InstanceId place : places) {
+    if (!is_starting(memory) && observed.world.foreign_claims.contains(place)) continue;
     shards = std::max(shards, place.shard + 1);
     size = std::max(size, place.ordinal + 1);
+  }
+}
+
+// No StatefulSet brings a successor's pod back. So the place of one that was a primary stays wanted until it answers.
+void Picture::await_successors() {
+  const World& world = observed.world;
+  for (const NodeSummary& node : memory.nodes) {
+    const InstanceId place = node.instance;
+    if (!world.has_pods || node.slots.empty() || place.ordinal != size || observed.nodes.contains(place)) continue;
+    const Instance* pod = world.find(place);
+    if (pod != nullptr ? pod->is_successor : std::ranges::contains(world.left_storage, place, &StorageInfo::place))
+      awaited_successors_.insert(place.shard);
   }
 }
 

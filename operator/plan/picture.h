@@ -52,7 +52,9 @@ class Picture {
   // The shape to have now. A shard beyond those that are asked for is one of them until its last slot has left.
   int shards = 0;
   int size = 0;  // instances a shard
-  int size_of(int shard) const { return size + (memory.extra_replica == shard ? 1 : 0); }
+  int size_of(int shard) const {
+    return size + (has_extra_place(memory, shard) || awaited_successors_.contains(shard) ? 1 : 0);
+  }
 
   std::vector<Member> members;  // all places, wanted or present, ascending
 
@@ -68,6 +70,7 @@ class Picture {
   bool views_agree = false;
 
   const Member* at(InstanceId place) const;     // null: neither there nor wanted
+  std::span<const Member> members_of(int shard) const;
   const Member* by_id(const NodeId& id) const;  // the member that answered with this id
   // The member of this shard's places that owns slots (the most, if several), which may be silent. In a shard that is
   // to get its first slots: the one that will get them. Null: none.
@@ -112,10 +115,10 @@ class Picture {
 
  private:
   size_t index(const Member& member) const { return static_cast<size_t>(&member - members.data()); }
-  std::span<const Member> members_of(int shard) const;
   std::string silence_among(bool needed) const;
   int shards_to_have() const;
   void take_in_earlier_nodes();
+  void await_successors();
   bool shall_reshape() const;
   void place_members();
   void index_views();
@@ -135,6 +138,7 @@ class Picture {
   SlotSet unowned_;
   std::unordered_map<NodeId, const Member*> by_id_;
   std::set<int> remade_;
+  std::set<int> awaited_successors_;  // by shard
   std::set<NodeId> migrating_;
 };
 

@@ -8,8 +8,11 @@
 
 #include "operator/plan/archive.h"
 #include "operator/plan/behaviours.h"
+#include "operator/plan/foreign_claims.h"
 #include "operator/plan/hibernation.h"
+#include "operator/plan/last_copies.h"
 #include "operator/plan/old_release.h"
+#include "operator/plan/replacement.h"
 #include "operator/plan/volumes.h"
 
 namespace guccho::ops {
@@ -51,6 +54,7 @@ Plan plan(const Observed& observed, const RedisCluster& desired, UnixMillis now)
   const Picture picture(observed, desired);
   Draft draft;
   draft.extra_replica = desired.status.extra_replica;
+  draft.replacements = desired.status.replacements;
   draft.pod_move = desired.status.pod_move;
   draft.hibernation = desired.status.hibernation;
   judge_volumes(picture, draft);
@@ -77,11 +81,13 @@ Plan plan(const Observed& observed, const RedisCluster& desired, UnixMillis now)
     remove_empty_shards(picture, draft);
     leave_evicted(picture, draft);
     roll_out(picture, draft);
-    replace_volumes(picture, draft);
     spread_primaries(picture, draft);
     move_pods(picture, draft, now);
+    replace_members(picture, draft);
     begin_hibernation(picture, draft, now);
   }
+  keep_last_copies(picture, draft);
+  keep_foreign_claims_unused(picture, draft);
   Plan out;
   if (is_hibernating(picture, draft)) {
     out.status = hibernating_status(picture, draft, now);
@@ -96,6 +102,7 @@ Plan plan(const Observed& observed, const RedisCluster& desired, UnixMillis now)
   if (const auto clocks = unequal_clocks(picture)) draft.hold(clocks->name, clocks->message);
   out.status = make_status(picture, draft, now);
   out.news = news_of(picture, out.status);
+  if (auto retained = start_from_retained_claims(picture, draft)) out.news.push_back(std::move(*retained));
   out.last_ends = last_ends_of(picture, out.status, now);
   if (const auto& archive = out.status.transfers.archive) {
     out.checkpoint_age = checkpoint_age(picture.desired, *archive, observed, now);
@@ -108,7 +115,7 @@ Plan plan(const Observed& observed, const RedisCluster& desired, UnixMillis now)
   out.holds = std::move(draft.holds);
   for (const auto& blocked :
        {draft.scale_in_blocked, draft.scale_out_blocked, draft.rebalance_blocked, draft.data_lost, draft.rollout_blocked,
-        draft.volumes_blocked, draft.hibernation_blocked}) {
+        draft.volumes_blocked, draft.replacement_blocked, claims_in_the_way(picture, draft), draft.hibernation_blocked}) {
     if (blocked) out.holds.push_back(*blocked);
   }
   out.wait = draft.batch_waits ? kWaitFailover : wait_for(out, picture);

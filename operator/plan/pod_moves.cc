@@ -1,14 +1,15 @@
-// One machine has a majority of the voters, and no hand-over helps: a replica's pod is deleted, so that the scheduler
-// puts the next one on an emptier machine. A shard's only replica first gets a second one beside it. That one starts on
-// the same machine, since the scheduler keeps the pods of a shard apart, and the empty machine must stay attractive.
+// Chooses a pod that moves to another machine. Either one machine has two copies of a shard, or it has a majority of
+// the voters and no hand-over helps. replacement.h does the move.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 
 #include "node/base/crc.h"
+#include "operator/model/releases.h"
 #include "operator/plan/handover.h"
-#include "operator/plan/incomplete.h"
 #include "operator/plan/rollout.h"
 #include "operator/plan/spread.h"
 
@@ -21,8 +22,8 @@ constexpr Millis kMoveTime = std::chrono::minutes(5);
 constexpr Millis kRetryWithOtherMachines = std::chrono::minutes(10);
 constexpr Millis kRetry = std::chrono::hours(24);
 
-std::string hash_of(const std::vector<std::string>& machines) {
-  return fmt::format("{:016x}", crc64(0, fmt::format("{}", fmt::join(machines, " "))));
+std::string hash_of(const std::map<std::string, std::string>& machines) {
+  return fmt::format("{:016x}", crc64(0, fmt::format("{}", fmt::join(std::views::keys(machines), " "))));
 }
 
 bool is_in_sync(const Member& member) {
@@ -34,25 +35,46 @@ bool may_try(const std::optional<PodMove>& last, const PodMove& next) {
   return next.began - last->began >= (next.machines == last->machines ? kRetry : kRetryWithOtherMachines);
 }
 
-// A machine that may have one more voter, and has no pod of this shard.
-bool has_target(const Picture& picture, const VoterPlacement& placement, int shard) {
-  std::set<std::string> taken;
-  for (const Member& member : picture.members) {
-    if (member.place.shard == shard && member.instance != nullptr) taken.insert(member.instance->host_name);
-  }
-  return std::ranges::any_of(picture.observed.world.open_machines, [&](const std::string& machine) {
-    return !taken.contains(machine) && placement.on(machine) < placement.most();
+// The pods of this shard on the machine, without a successor.
+long copies_on(const Picture& picture, int shard, const std::string& machine) {
+  return std::ranges::count_if(picture.members_of(shard), [&](const Member& member) {
+    return member.place.ordinal < picture.size && member.instance != nullptr && member.instance->host_name == machine;
   });
+}
+
+// Whether an open machine that `takes` accepts has no pod of this shard.
+bool has_target(const Picture& picture, int shard, const auto& takes) {
+  return std::ranges::any_of(std::views::keys(picture.observed.world.open_machines), [&](const std::string& machine) {
+    return copies_on(picture, shard, machine) == 0 && takes(machine);
+  });
+}
+
+// The replicas that share their machine with another copy. Nodes of 0.5.0 stay, since an operator's upgrade restarts no
+// node.
+std::vector<const Member*> doubled_replicas(const Picture& picture) {
+  std::vector<const Member*> doubled;
+  for (const Member& member : picture.members) {
+    if (!is_in_sync(member) || member.instance->host_name.empty()) continue;
+    const std::optional<VersionNumbers> release = version_numbers(member.status->version);
+    if (release && *release < VersionNumbers{0, 6, 0}) continue;
+    if (copies_on(picture, member.place.shard, member.instance->host_name) > 1) doubled.push_back(&member);
+  }
+  return doubled;
 }
 
 // Where primaries vote: a replica of a crowded machine's primary. Where all vote: a node of that machine, if possible a
 // replica.
-const Member* pod_to_move(const Picture& picture, const VoterPlacement& placement) {
+const Member* voter_to_move(const Picture& picture, const VoterPlacement& placement) {
+  const World& world = picture.observed.world;
+  std::set<std::string> machines(std::from_range, std::views::keys(world.open_machines));
+  machines.insert_range(std::views::keys(placement.by_machine));
+  if (machines.size() * placement.most() < placement.total) return nullptr;
+  const auto has_room = [&](const std::string& machine) { return placement.on(machine) < placement.most(); };
   const Member* found = nullptr;
   for (const auto& [machine, voters] : placement.by_machine) {
     if (voters.size() <= placement.most()) continue;
     for (const Member* voter : voters) {
-      if (!has_target(picture, placement, voter->place.shard)) continue;
+      if (!has_target(picture, voter->place.shard, has_room)) continue;
       if (is_in_sync(*voter)) return voter;
       const Member* replica = successor_of(picture, *voter, [](const Member&) { return true; });
       if (replica != nullptr && found == nullptr) found = placement.all_vote ? voter : replica;
@@ -62,87 +84,55 @@ const Member* pod_to_move(const Picture& picture, const VoterPlacement& placemen
 }
 
 void begin(const Picture& picture, Draft& draft, UnixMillis now) {
-  const auto placement = placement_of_voters(picture);
-  if (!placement) return;
-  if (placement->excess() == 0 || nodes_spread_their_voters(picture)) return draft.pod_move.reset();
-  if (!spreads_pods(picture.desired) || picture.memory.extra_replica || !is_at_peace(picture, draft)) return;
   const World& world = picture.observed.world;
-  std::set<std::string> machines(world.open_machines.begin(), world.open_machines.end());
-  for (const auto& [machine, voters] : placement->by_machine) machines.insert(machine);
-  const bool leaves = std::ranges::any_of(picture.members, [](const Member& member) { return !member.wanted; });
-  if (machines.size() * placement->most() < placement->total || leaves || !world.left_storage.empty()) return;
-  const Member* pod = pod_to_move(picture, *placement);
+  // An extra pod may hide the excess that a failed attempt has left.
+  if (picture.memory.extra_replica || !picture.memory.replacements.empty() || !world.left_storage.empty() ||
+      std::ranges::any_of(picture.members, [](const Member& member) { return !member.wanted; }) || not_formed(picture))
+    return;
+  std::optional<VoterPlacement> placement = placement_of_voters(picture);
+  if (placement && (placement->excess() == 0 || nodes_spread_their_voters(picture))) placement.reset();
+  const std::vector<const Member*> doubled = doubled_replicas(picture);
+  const size_t excess = doubled.size() + (placement ? placement->excess() : 0);
+  if (excess == 0) return draft.pod_move.reset();
+  if (!world.has_pods || !spreads_pods(picture.desired) || !is_at_peace(picture, draft)) return;
+  const auto movable = std::ranges::find_if(doubled, [&](const Member* member) {
+    return has_target(picture, member->place.shard, [](const std::string&) { return true; });
+  });
+  const Member* pod = movable != doubled.end() ? *movable : placement ? voter_to_move(picture, *placement) : nullptr;
   // With OnDelete its shard may have a newer revision, which only a person puts into force.
   if (pod == nullptr || pod->instance->revision != revision_of(picture.desired)) return;
+  if (!keys_set_aside_at(picture, *pod).empty()) return;
   const PodMove move{.place = pod->place,
                      .run = pod->instance->incarnation,
                      .began = now,
                      .machines = hash_of(world.open_machines),
-                     .excess = static_cast<int>(placement->excess()),
+                     .excess = static_cast<int>(excess),
                      .over = false};
-  if (!may_try(draft.pod_move, move)) return;
-  if (is_in_sync(*pod)) {
-    draft.pod_move = move;
-  } else if (const Member* heir = successor_of(picture, *pod, [](const Member&) { return true; })) {
-    if (!catching_up(picture, *heir)) draft.add(Failover{heir->at(), FailoverMode::kGraceful, std::nullopt});
-  }
+  if (may_try(draft.pod_move, move)) draft.pod_move = move;
 }
 
-bool is_over(const Picture& picture, const PodMove& move, const Member* pod, UnixMillis now) {
-  if (pod == nullptr || !pod->wanted || pod->instance == nullptr || picture.owns_slots(pod->id)) return true;
-  if (pod->instance->incarnation != move.run && is_in_sync(*pod)) return true;
-  if (!spreads_pods(picture.desired) || picture.reshaping) return true;
-  if (!pod->instance->absent && pod->instance->revision != revision_of(picture.desired)) return true;
-  const bool syncs = std::ranges::any_of(picture.members, [&](const Member& member) {
-    return member.place.shard == move.place.shard && member.answers() &&
-           (member.status->loading || member.status->link == ReplicationLink::kSyncing);
+bool is_over(const Picture& picture, const PodMove& move, UnixMillis now) {
+  const Member* pod = picture.at(move.place);
+  if (pod == nullptr || !pod->wanted || pod->instance == nullptr || pod->instance->incarnation != move.run) return true;
+  if (!spreads_pods(picture.desired) || picture.reshaping || pod->instance->revision != revision_of(picture.desired))
+    return true;
+  // The scheduler has found no better machine for the successor, so it would find none for the pod either.
+  const Member* successor = picture.at({move.place.shard, picture.size});
+  if (successor != nullptr && successor->answers() &&
+      copies_on(picture, move.place.shard, successor->instance->host_name) != 0)
+    return true;
+  const bool syncs = std::ranges::any_of(picture.members_of(move.place.shard), [](const Member& member) {
+    return member.answers() && (member.status->loading || member.status->link == ReplicationLink::kSyncing);
   });
   return !syncs && now - move.began >= kMoveTime;
-}
-
-// Returns the machine that the shard's next pod must start on; empty: any.
-std::string go_on(const Picture& picture, const Member& pod, Draft& draft) {
-  const int shard = pod.place.shard;
-  if (pod.instance->incarnation != draft.pod_move->run || !is_in_sync(pod)) return "";
-  const bool is_steered = picture.observed.world.steered.contains(shard);
-  if (picture.size == 2) {
-    const Member* extra = picture.at({shard, picture.size});
-    if (extra == nullptr || extra->instance == nullptr || extra->instance->absent) {
-      // A required anti-affinity would keep the extra pod off that machine.
-      const bool steers = !picture.desired.spec.placement.required;
-      if (is_steered || !steers) draft.extra_replica = shard;
-      return steers ? pod.instance->host_name : "";
-    }
-  }
-  const bool keeps_a_replica = std::ranges::any_of(picture.followers(pod.status->primary), [&](const Member* other) {
-    return other != &pod && other->wanted && is_in_sync(*other) &&
-           std::holds_alternative<Running>(other->instance->life);
-  });
-  if (keeps_a_replica && !is_steered && std::holds_alternative<Running>(pod.instance->life) &&
-      is_at_peace(picture, draft)) {
-    draft.add(restart_of(picture, pod, pod.instance->revision, Restart::Why::kMove));
-  }
-  return "";
 }
 
 }  // namespace
 
 void move_pods(const Picture& picture, Draft& draft, UnixMillis now) {
   if (!picture.observed.world.complete) return;
-  std::map<int, std::string> steered;
-  if (!draft.pod_move || draft.pod_move->over) {
-    begin(picture, draft, now);
-  } else if (const Member* pod = picture.at(draft.pod_move->place); is_over(picture, *draft.pod_move, pod, now)) {
-    draft.pod_move->over = true;
-    draft.extra_replica.reset();
-  } else if (std::string machine = go_on(picture, *pod, draft); !machine.empty()) {
-    steered[pod->place.shard] = std::move(machine);
-  }
-  for (const auto& [shard, machine] : picture.observed.world.steered) steered.try_emplace(shard, "");
-  for (const auto& [shard, machine] : steered) {
-    const auto present = picture.observed.world.steered.find(shard);
-    if (present == picture.observed.world.steered.end() || present->second != machine) draft.add(Steer{shard, machine});
-  }
+  if (!draft.pod_move || draft.pod_move->over) return begin(picture, draft, now);
+  draft.pod_move->over = is_over(picture, *draft.pod_move, now);
 }
 
 }  // namespace guccho::ops

@@ -12,8 +12,10 @@
 #include "operator/plan/behaviours.h"
 #include "operator/plan/canary.h"
 #include "operator/plan/death.h"
+#include "operator/plan/foreign_claims.h"
 #include "operator/plan/handover.h"
 #include "operator/plan/incomplete.h"
+#include "operator/plan/last_copies.h"
 #include "operator/plan/volumes.h"
 #include "operator/plan/voters.h"
 
@@ -115,6 +117,7 @@ bool may_restart_from_files(const Picture& picture, const Member& primary) {
 void add_replica_for(const Picture& picture, int shard, const std::string& revision, Draft& draft) {
   const World& world = picture.observed.world;
   const auto given = world.revisions.find(shard);
+  if (is_claim_in_the_way(picture, {shard, picture.size}, draft)) return;
   if (extra_replica_leaves(picture, shard)) {
     draft.rollout_waits = "a replica that is no longer needed leaves first";
   } else if (given != world.revisions.end() && given->second != revision) {
@@ -127,8 +130,7 @@ void add_replica_for(const Picture& picture, int shard, const std::string& revis
 
 // The extra replica leaves once the shard's own nodes are renewed and have the data again.
 void release_extra_replica(const Picture& picture, const Rollout& rollout, Draft& draft) {
-  if (!draft.extra_replica || (draft.pod_move && !draft.pod_move->over)) return;
-  if (volumes_need_extra_replica(picture, draft)) return;
+  if (!draft.extra_replica) return;
   const int shard = *draft.extra_replica;
   const Member* extra = picture.at({shard, picture.size});
   const bool extra_serves = extra && picture.owns_slots(extra->id);
@@ -224,6 +226,11 @@ void renew_next(const Picture& picture, const Rollout& rollout, Draft& draft) {
   std::vector<const Member*> batch;
   for (const Member* member : next_of_shards(picture, rollout, limit > 1)) {
     if (batch.size() == limit) break;
+    // The other shards go on, and this one keeps its primary.
+    if (auto kept = last_copy_at(picture, *member, Ends::kProcess); kept && kept->name == "KeysSetAside") {
+      draft.rollout_blocked = std::move(kept);
+      continue;
+    }
     if (!picture.owns_slots(member->id)) {
       if (batch.empty() || voters_can_spare(voters, batch, member)) batch.push_back(member);
     } else if (renew_primary(picture, rollout, *member, draft)) {
@@ -254,6 +261,11 @@ void advance_rollout(const Picture& picture, const CanaryTrial& trial, Draft& dr
   if (by_hand) std::erase_if(rollout.behind, [&](const Member* member) { return !picture.restart_asked(*member); });
   release_extra_replica(picture, rollout, draft);
   if (!fits || (!by_hand && replace_stuck(picture, rollout, trial, draft)) || rollout.behind.empty()) return;
+  if (awaits_first_volumes(picture, draft)) {
+    draft.rollout_waits = "the nodes get their volumes first";
+    if (!trial.is_open() || trial.canary() == nullptr) draft.revision_of_successors = rollout.revision;
+    return;
+  }
   if (!by_hand && resize_in_place(picture, rollout, trial, draft)) return;
   if (!draft.steps.empty()) {
     draft.rollout_waits = "other steps come first";
@@ -303,7 +315,8 @@ bool extra_replica_leaves(const Picture& picture, int shard) {
 int present_size(const Picture& picture, int shard) {
   int size = 0;
   for (const Member& member : picture.members) {
-    if (member.instance && member.place.shard == shard) size = std::max(size, member.place.ordinal + 1);
+    if (member.instance && !member.instance->is_successor && member.place.shard == shard)
+      size = std::max(size, member.place.ordinal + 1);
   }
   return size;
 }
@@ -324,6 +337,12 @@ Rollout rollout_of(const Picture& picture) {
     }
   }
   return out;
+}
+
+bool is_rolled_out(const Picture& picture) {
+  const bool by_hand = picture.desired.spec.update_strategy == UpdateStrategy::kOnDelete;
+  return std::ranges::all_of(rollout_of(picture).behind,
+                             [&](const Member* member) { return by_hand && !picture.restart_asked(*member); });
 }
 
 void roll_out(const Picture& picture, Draft& draft) {

@@ -17,6 +17,9 @@ struct Rollout {
 };
 Rollout rollout_of(const Picture& picture);
 
+// Whether the operator has no restart left to order.
+bool is_rolled_out(const Picture& picture);
+
 // The member has an instance.
 bool runs_revision(const Member& member, const std::string& revision);
 // A node that crashed in a pod of the new revision may crash again, and must not be all that its shard has by then.
@@ -25,7 +28,8 @@ bool crashed_lately(const Picture& picture, const Member& member);
 std::optional<std::string> unrest_of(const Picture& picture, const Draft& draft, const Member* candidate);
 // An earlier extra replica, or its storage, must be gone before this shard gets one.
 bool extra_replica_leaves(const Picture& picture, int shard);
-// The size that a shard has now: a smaller one would be refused, a greater one is the part of ensure_places().
+// The size that a shard has now, without a successor: a smaller one would be refused, a greater one is the part of
+// ensure_places().
 int present_size(const Picture& picture, int shard);
 Restart restart_of(const Picture& picture, const Member& member, const std::string& revision, Restart::Why why);
 

@@ -1,10 +1,9 @@
 // Nodes that cannot run by their revision: a missing image, no machine with room, a memory limit that kills them. A
 // rollout would wait for them for ever, so they get the wanted revision out of turn, where that costs no data.
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "operator/plan/canary.h"
+#include "operator/plan/last_copies.h"
 #include "operator/plan/rollout.h"
 
 namespace guccho::ops {
@@ -24,19 +23,6 @@ bool is_down(const Member& member) {
 // A node that has served and crashed once is about to start again.
 bool is_stuck(const Picture& picture, const Member& member) {
   return is_down(member) && (member.instance->crash_loop || !has_answered(picture, member));
-}
-
-// Another node has this shard's data, and serves it.
-bool is_spare(const Picture& picture, const Member& member) {
-  const Member* primary = picture.primary_of(member.place.shard);
-  return primary != nullptr && primary != &member && primary->usable() && !primary->status->awaiting_data;
-}
-
-// The files of a pod without a claim end with it.
-bool may_have_the_last_files(const Picture& picture, const Member& member) {
-  if (member.instance->keeps_files || std::holds_alternative<Pending>(member.instance->life)) return false;
-  if (picture.desired.spec.persistence.mode == PersistenceMode::kNone || is_spare(picture, member)) return false;
-  return picture.formed_before && picture.remembered(member.id) != nullptr;
 }
 
 // Two restarts of one plan would start with the same template.
@@ -67,12 +53,8 @@ bool replace_stuck(const Picture& picture, const Rollout& rollout, const CanaryT
     if (is_held_back && trial.is_running(member->instance->revision)) continue;
     const std::string& revision = is_held_back ? trial.revision_for(member->place.shard) : rollout.revision;
     if (is_held_back && has_restart_in(draft, member->place.shard)) continue;
-    if (may_have_the_last_files(picture, *member)) {
-      draft.rollout_blocked = Hold{
-          "OnlyCopyInPod",
-          fmt::format("{0} does not run, and its files may be the only copy of shard {1}. They end with the pod. To "
-                      "give them up: kubectl delete pod -n {2} {0}",
-                      member->str(), member->place.shard, picture.desired.key.namespace_name)};
+    if (auto kept = last_copy_at(picture, *member, Ends::kProcess)) {
+      draft.rollout_blocked = std::move(kept);
       const int shard = member->place.shard;
       const auto given = picture.observed.world.revisions.find(shard);
       if (given != picture.observed.world.revisions.end() && given->second != revision) {

@@ -9,6 +9,7 @@
 #include "operator/plan/death.h"
 #include "operator/plan/handover.h"
 #include "operator/plan/incomplete.h"
+#include "operator/plan/last_copies.h"
 #include "operator/plan/voters.h"
 
 namespace guccho::ops {
@@ -34,7 +35,7 @@ bool has_no_process(const Picture& picture, const Member& member) {
 void forget_ended(const Picture& picture, const Member& leaving, Draft& draft) {
   if (leaving.id.is_null() || !has_no_process(picture, leaving) || !first_unheard(picture).empty()) return;
   if (picture.owns_slots(leaving.id) || !picture.followers(leaving.id).empty()) return;
-  if (!keys_set_aside_at(picture, leaving).empty()) return;
+  if (last_copy_at(picture, leaving, Ends::kFiles)) return;
   if (!keeps_a_replica(picture, leaving.place.shard) || !may_forget_now(picture, leaving, draft.steps)) return;
   for (const Member* viewer : picture.knowing(leaving.id)) draft.add(Forget{viewer->at(), leaving.id});
 }
@@ -59,12 +60,7 @@ std::optional<Hold> retire(const Picture& picture, const Member& leaving, Draft&
     if (heir && !catching_up(picture, *heir)) draft.add(Failover{heir->at(), FailoverMode::kGraceful, std::nullopt});
     return std::nullopt;
   }
-  if (leaving.answers() && leaving.status->role == Role::kPrimary && leaving.status->keys != 0) {
-    return block("HoldsKeys", fmt::format("it is no replica and holds {} keys", leaving.status->keys));
-  }
-  if (std::string keys = keys_set_aside_at(picture, leaving); !keys.empty()) {
-    return Hold{"KeysSetAside", std::move(keys)};
-  }
+  if (auto kept = last_copy_at(picture, leaving, Ends::kFiles)) return kept;
   if (!keeps_a_replica(picture, leaving.place.shard)) {
     return block("NoSyncedReplica", "no replica that stays is in sync");
   }
@@ -88,6 +84,9 @@ std::optional<Hold> retire(const Picture& picture, const Member& leaving, Draft&
 // ours to judge only if the node that had it is remembered.
 void release_left_storage(const Picture& picture, Draft& draft) {
   if (!picture.formed_before || !first_unheard(picture).empty()) return;
+  // An owner that the status lacks may have run on such storage.
+  const auto is_known = [&](const auto& owner) { return picture.by_id(owner.first) || picture.remembered(owner.first); };
+  if (!std::ranges::all_of(picture.owned(), is_known)) return;
   for (const StorageInfo& storage : picture.observed.world.left_storage) {
     const InstanceId place = storage.place;
     const bool of_a_shard = place.shard >= picture.shards || picture.to_be_remade(place.shard);
@@ -99,7 +98,7 @@ void release_left_storage(const Picture& picture, Draft& draft) {
       remembered = true;
       known = known || picture.owns_slots(node.id) || !picture.knowing(node.id).empty();
     }
-    if (known || (of_a_shard && !remembered)) continue;
+    if (known || (of_a_shard && !remembered && place.ordinal < picture.size)) continue;
     draft.add(
         ReleaseStorage{storage.id, fmt::format("{} was removed, and every node has forgotten it", picture.words.place(place))});
   }

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "operator/plan/behaviours.h"
-#include "operator/plan/death.h"
 
 namespace guccho::ops {
 namespace {
@@ -18,17 +17,11 @@ std::string recover_command(const Picture& picture) {
 }  // namespace
 
 std::string keys_set_aside_at(const Picture& picture, const Member& member) {
-  if (member.answers()) {
-    const auto file = std::ranges::find(member.status->set_aside, false, &SetAsideFile::is_tail);
-    if (file == member.status->set_aside.end()) return "";
-    return fmt::format(
-        "{} keeps keys that the cluster may lack in {}. `{}` brings them back, and its --discard ends this wait",
-        member.str(), file->path, recover_command(picture));
-  }
-  const NodeSummary* before = picture.remembered(member.id);
-  const std::optional<Death> death = death_of(picture, member.id);
-  if (before == nullptr || !before->has_set_aside || (death && death->data_gone)) return "";
-  return fmt::format("{} had set keys aside when it last answered. Start it, or delete its storage", member.str());
+  const auto file = std::ranges::find(member.status->set_aside, false, &SetAsideFile::is_tail);
+  if (file == member.status->set_aside.end()) return "";
+  return fmt::format(
+      "{} keeps keys that the cluster may lack in {}. `{}` brings them back, and its --discard ends this wait",
+      member.str(), file->path, recover_command(picture));
 }
 
 std::optional<Hold> copies_set_aside(const Picture& picture) {

@@ -13,6 +13,7 @@
 #include "operator/plan/handover.h"
 #include "operator/plan/incomplete.h"
 #include "operator/plan/rollout.h"
+#include "operator/plan/volumes.h"
 #include "operator/plan/voters.h"
 
 namespace guccho::ops {
@@ -110,10 +111,10 @@ std::optional<std::string> majority_on_one_machine(const Picture& picture) {
 
 bool is_at_peace(const Picture& picture, const Draft& draft) {
   if (!draft.steps.empty() || !picture.formed_before || picture.reshaping || not_formed(picture)) return false;
-  if (!draft.volumes_wait.empty()) return false;
+  if (is_replacing_volumes(draft) || !picture.memory.replacements.empty()) return false;
   if (std::ranges::any_of(picture.members, [&](const Member& member) { return has_stale_name(picture, member); }))
     return false;
-  return picture.desired.spec.update_strategy == UpdateStrategy::kOnDelete || rollout_of(picture).behind.empty();
+  return is_rolled_out(picture);
 }
 
 void spread_primaries(const Picture& picture, Draft& draft) {

@@ -7,8 +7,10 @@
 #include "operator/plan/archive.h"
 #include "operator/plan/behaviours.h"
 #include "operator/plan/canary.h"
+#include "operator/plan/foreign_claims.h"
 #include "operator/plan/hibernation.h"
 #include "operator/plan/incomplete.h"
+#include "operator/plan/last_copies.h"
 #include "operator/plan/standby.h"
 #include "operator/plan/transfers.h"
 #include "operator/plan/volumes.h"
@@ -38,7 +40,9 @@ class StatusMaker {
     put_proven_image();
     out_.restarted = picture_.restart_is_new() ? picture_.desired.restart : memory_.restarted;
     out_.extra_replica = draft_.extra_replica;
+    out_.replacements = draft_.replacements;
     out_.pod_move = draft_.pod_move;
+    out_.persistence = memory_.persistence;
     out_.volumes = draft_.volumes;
     out_.hibernation = draft_.hibernation;
     out_.live = picture_.observed.settings.status;
@@ -76,10 +80,13 @@ class StatusMaker {
     if (draft_.rebalance_blocked) put("RebalanceBlocked", true, *draft_.rebalance_blocked);
     put_placement();
     put_data_lost();
+    note_missed_losses(memory_, out_);
     out_.transfers.last_loss = last_loss_of(out_);
     put_revision();
     put_paused();
     if (draft_.volumes_blocked) put("StorageUnchanged", true, *draft_.volumes_blocked);
+    if (draft_.replacement_blocked) put("ReplacementBlocked", true, *draft_.replacement_blocked);
+    if (const auto foreign = claims_in_the_way(picture_, draft_)) put("ForeignVolume", true, *foreign);
     if (draft_.hibernation_blocked) put("HibernationBlocked", true, *draft_.hibernation_blocked);
     if (draft_.hibernation) put("Hibernated", false, make(std::string(to_string(draft_.hibernation->state)), ""));
     put_troubles();
@@ -189,18 +196,17 @@ Reason StatusMaker::progressing(bool formed, const std::optional<std::string>& u
     }
   }
   if (picture_.desired.spec.paused) return std::nullopt;
-  const Reason pending = rollout_pending(picture_, draft_);
+  if (draft_.replacing) return draft_.replacing;
+  const Reason pending = awaits_first_volumes(picture_, draft_) ? std::nullopt : rollout_pending(picture_, draft_);
   if (pending && !draft_.rollout_blocked && (pending->name == "Waiting" || pending->name == "RollingOut")) {
     return make("RollingOut", pending->message);
-  }
-  if (draft_.pod_move && !draft_.pod_move->over) {
-    return make("MovingPod", picture_.words.place(draft_.pod_move->place) + " moves to another machine");
   }
   if (Reason volumes = volume_progress(picture_, draft_)) return volumes;
   if (Reason hibernation = hibernation_progress(draft_)) return hibernation;
   if (memory_.extra_replica && !draft_.rollout_blocked) {
     return make("ExtraReplica", fmt::format("shard {} has one more replica for a while", *memory_.extra_replica));
   }
+  if (!memory_.replacements.empty()) return make("Replacing", "the successor leaves");
   if (const std::string& settings = picture_.observed.settings.pending; !settings.empty()) {
     return make(picture_.observed.settings.awaits_silent_node ? "WaitingForNode" : "ApplyingSettings", settings);
   }
@@ -248,8 +254,8 @@ void StatusMaker::put_placement() {
     if (own.size() == 1 && !limited) {
       limited = make("SameMachine", fmt::format("all instances of shard {} run on {}", shard, *own.begin()));
       if (picture_.observed.world.has_pods) {
-        limited->message += fmt::format(". Once another machine has room: kubectl delete pod -n {} -l guccho.io/cluster={},"
-                                        "guccho.io/shard={},guccho.io/role=replica",
+        limited->message += fmt::format(". Once another machine has room: kubectl annotate pod -n {} -l guccho.io/cluster={},"
+                                        "guccho.io/shard={},guccho.io/role=replica guccho.io/replace=true",
                                         picture_.desired.key.namespace_name, picture_.desired.key.name, shard);
       }
     }

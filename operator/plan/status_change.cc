@@ -5,6 +5,7 @@
 #include "operator/model/conditions.h"
 #include "operator/plan/behaviours.h"
 #include "operator/plan/capacity.h"
+#include "operator/plan/foreign_claims.h"
 #include "operator/plan/rollout.h"
 #include "operator/plan/transfers.h"
 
@@ -15,8 +16,8 @@ namespace {
 constexpr Millis kPatience = std::chrono::minutes(5);
 
 // Holds that name a decision for a person.
-constexpr std::array<std::string_view, 5> kDecisions = {kNotEnoughMemory, "OnlyCopyInPod", "SameIdentity",
-                                                        "UnknownOwner", "VotersLost"};
+constexpr std::array<std::string_view, 6> kDecisions = {kNotEnoughMemory, "OnlyCopyInPod", "LostWritesInFiles",
+                                                        "SameIdentity",   "UnknownOwner",  "VotersLost"};
 
 bool is_in(const auto& list, std::string_view name) {
   return std::ranges::find(list, name) != list.end();
@@ -66,6 +67,9 @@ std::optional<Hold> stall_at_once(const Picture& picture, const Draft& draft) {
        {draft.rollout_blocked, draft.scale_in_blocked, draft.scale_out_blocked, draft.rebalance_blocked}) {
     if (blocked && is_in(kDecisions, blocked->name)) return blocked;
   }
+  if (draft.rollout_blocked && draft.rollout_blocked->name == "KeysSetAside") return draft.rollout_blocked;
+  if (const auto foreign = claims_in_the_way(picture, draft)) return Hold{"ForeignVolume", foreign->message};
+  if (draft.replacement_blocked) return Hold{"ReplacementBlocked", draft.replacement_blocked->message};
   if (draft.volumes_blocked) return Hold{"StorageUnchanged", draft.volumes_blocked->message};
   if (draft.hibernation_blocked) return Hold{"HibernationBlocked", draft.hibernation_blocked->message};
   for (const Hold& hold : draft.holds) {

@@ -55,8 +55,11 @@ bool maxmemory_lowered_at(const Picture& picture, const Draft& draft, const Memb
 std::string ending_at(const Draft& draft, InstanceId place) {
   for (const Step& step : draft.steps) {
     const auto* restart = std::get_if<Restart>(&step);
-    if (restart == nullptr || restart->at.place != place || restart->why == Restart::Why::kCannotRun) continue;
-    return restart->why == Restart::Why::kMove ? "Moved" : "Rollout";
+    if (restart != nullptr && restart->at.place == place && restart->why != Restart::Why::kCannotRun) return "Rollout";
+    const auto* release = std::get_if<ReplaceVolume>(&step);
+    if (release == nullptr || release->at.place != place) continue;
+    const Replacement* replacement = replacement_in(draft.replacements, place.shard);
+    return replacement != nullptr && replacement->why == Replacement::Why::kPlacement ? "Moved" : "PodReplaced";
   }
   return "";
 }

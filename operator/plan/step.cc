@@ -39,7 +39,9 @@ struct Describe {
   std::string operator()(const EnsureShard& s) const {
     return fmt::format("have {} instances in shard {} (revision {})", s.size, s.shard, s.revision);
   }
-  std::string operator()(const Steer& s) const { return fmt::format("steer shard {} to '{}'", s.shard, s.machine); }
+  std::string operator()(const StartSuccessor& s) const {
+    return fmt::format("start {} as the successor of {}", s.place.str(), s.replaced.str());
+  }
   std::string operator()(const RemoveHighest& s) const { return fmt::format("remove instance {}", s.place.str()); }
   std::string operator()(const RemoveShard& s) const { return fmt::format("remove shard {}", s.shard); }
   std::string operator()(const Restart& s) const {
@@ -83,7 +85,7 @@ struct Describe {
 
 struct Name {
   std::string_view operator()(const EnsureShard&) const { return "EnsureShard"; }
-  std::string_view operator()(const Steer&) const { return "Steer"; }
+  std::string_view operator()(const StartSuccessor&) const { return "StartSuccessor"; }
   std::string_view operator()(const RemoveHighest&) const { return "RemoveHighest"; }
   std::string_view operator()(const RemoveShard&) const { return "RemoveShard"; }
   std::string_view operator()(const Restart&) const { return "Restart"; }

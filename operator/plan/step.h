@@ -27,11 +27,11 @@ struct EnsureShard {
   std::string revision;
   friend bool operator==(const EnsureShard&, const EnsureShard&) = default;
 };
-// The next pod of this shard must start on this machine. Empty: on any.
-struct Steer {
-  int shard = 0;
-  std::string machine;
-  friend bool operator==(const Steer&, const Steer&) = default;
+// Makes the place of a successor, with the newest revision that its shard was given.
+struct StartSuccessor {
+  InstanceId place;
+  InstanceId replaced;  // it may share a machine and a zone with this member
+  friend bool operator==(const StartSuccessor&, const StartSuccessor&) = default;
 };
 struct RemoveHighest {
   InstanceId place;
@@ -45,7 +45,7 @@ struct RemoveShard {
 };
 // Ends a process in an orderly way, so that its place starts again with this revision.
 struct Restart {
-  enum class Why { kRollout, kCannotRun, kAsked, kMove };
+  enum class Why { kRollout, kCannotRun, kAsked };
   NodeAt at;
   Incarnation incarnation;
   int size = 0;  // of its shard
@@ -138,7 +138,7 @@ struct SetMaxmemory {
 };
 
 using Step = std::variant<EnsureShard, RemoveHighest, RemoveShard, Restart, ReleaseStorage, Meet, AssignSlots, Replicate,
-                          Failover, MoveSlots, Forget, SetMaxmemory, Steer, CancelMove, Resize, ReplaceVolume, Hibernate, Wake>;
+                          Failover, MoveSlots, Forget, SetMaxmemory, StartSuccessor, CancelMove, Resize, ReplaceVolume, Hibernate, Wake>;
 
 // "assign slots 0-5460 to 0-0 (3f2a91c0)": one line with all that tells the step from others. wording.h has the words
 // for people.

@@ -1,4 +1,4 @@
-// A change of the volumes' class or size. docs/kubernetes/volumes.md has the steps.
+// A change of the volumes' class or size. replacement.h replaces the members that have an outdated volume.
 #pragma once
 
 #include <optional>
@@ -9,10 +9,9 @@ namespace guccho::ops {
 
 // Sets Draft::volumes, which the functions below read.
 void judge_volumes(const Picture& picture, Draft& draft);
-// Whether the extra replica must stay in its shard.
-bool volumes_need_extra_replica(const Picture& picture, const Draft& draft);
-// After the rollout, since it waits for all other steps.
-void replace_volumes(const Picture& picture, Draft& draft);
+bool is_replacing_volumes(const Draft& draft);
+// Whether a member still lacks the first volume that the spec asks for. No rollout restarts a node meanwhile.
+bool awaits_first_volumes(const Picture& picture, const Draft& draft);
 // Returns how far the volumes are, while they are replaced or grow.
 std::optional<Hold> volume_progress(const Picture& picture, const Draft& draft);
 

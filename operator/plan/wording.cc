@@ -26,9 +26,8 @@ struct StepWords {
     }
     return fmt::format("let shard {} have {} {}{}", s.shard, s.size, noun, s.size == 1 ? "" : "s");
   }
-  std::string operator()(const Steer& s) const {
-    return fmt::format("let the next pod of shard {} start on {}", s.shard,
-                       s.machine.empty() ? "any machine" : "machine " + s.machine);
+  std::string operator()(const StartSuccessor& s) const {
+    return fmt::format("start {} as the successor of {}", words.place(s.place), words.place(s.replaced));
   }
   std::string operator()(const RemoveHighest& s) const { return "remove " + words.place(s.place); }
   std::string operator()(const RemoveShard& s) const {
@@ -41,8 +40,6 @@ struct StepWords {
         return fmt::format("restart {} with the current spec, since it cannot run with an earlier one", name);
       case Restart::Why::kAsked:
         return fmt::format("restart {}, as asked", name);
-      case Restart::Why::kMove:
-        return fmt::format("restart {}, so that it moves to another machine", name);
       case Restart::Why::kRollout:
         break;
     }
@@ -55,7 +52,7 @@ struct StepWords {
   }
   std::string operator()(const ReleaseStorage& s) const { return "delete storage: " + s.evidence; }
   std::string operator()(const ReplaceVolume& s) const {
-    return fmt::format("give {} a new volume, since the other nodes of its shard have the keys",
+    return fmt::format("replace {} and its volume, since the other nodes of its shard have the keys",
                        words.place(s.at.place));
   }
   std::string operator()(const Hibernate& s) const { return fmt::format("stop the pods of shard {}", s.shard); }

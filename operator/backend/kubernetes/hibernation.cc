@@ -4,6 +4,7 @@
 #include "operator/backend/kubernetes/cluster_objects.h"
 #include "operator/backend/kubernetes/json_path.h"
 #include "operator/backend/kubernetes/naming.h"
+#include "operator/backend/kubernetes/successors.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
@@ -36,7 +37,7 @@ Answer hibernate_set(kube::Client& client, const json& set, const std::vector<ku
                                  call);
   if (!tried && !tried.error().text.contains("dry run")) return kube::answer_of(tried.error());
   for (const kube::Object& pod : pods) {
-    if (!member_at(node_status_in(*pod), {"state"}).contains("running")) continue;
+    if (!member_at(node_status_in(*pod), {"state"}).contains("running") && !is_successor(*pod)) continue;
     const auto removed = client.remove(kube::kPods, kube::key_of(*pod),
                                        {.uid = object_uid(*pod), .grace_seconds = kLastSaveSeconds}, call);
     if (!removed && removed.error().kind != kube::Failure::kNotFound) return kube::answer_of(removed.error());

@@ -12,12 +12,13 @@
 #include "operator/backend/kubernetes/json_path.h"
 #include "operator/backend/kubernetes/metadata.h"
 #include "operator/backend/kubernetes/naming.h"
+#include "operator/backend/kubernetes/persistence_record.h"
 #include "operator/backend/kubernetes/pods.h"
 #include "operator/backend/kubernetes/rendering.h"
 #include "operator/backend/kubernetes/resizer.h"
 #include "operator/backend/kubernetes/resizing.h"
 #include "operator/backend/kubernetes/settings_sources.h"
-#include "operator/backend/kubernetes/steering.h"
+#include "operator/backend/kubernetes/successors.h"
 #include "operator/backend/kubernetes/template_check.h"
 #include "operator/backend/kubernetes/upkeep/access.h"
 #include "operator/backend/kubernetes/upkeep/credentials.h"
@@ -25,6 +26,7 @@
 #include "operator/backend/kubernetes/upkeep/revisions.h"
 #include "operator/backend/kubernetes/upkeep/shard_pods.h"
 #include "operator/backend/kubernetes/upkeep/stateful_sets.h"
+#include "operator/backend/kubernetes/upkeep/successor_pods.h"
 #include "operator/backend/kubernetes/volumes.h"
 #include "operator/model/refused_field.h"
 #include "operator/model/render.h"
@@ -45,6 +47,8 @@ struct PassInputs {
   std::map<std::string, std::string> labels;
   std::map<std::string, std::string> annotations;
   std::optional<VolumeChange> volumes;
+  std::optional<PersistenceInForce> persistence;
+  std::vector<Replacement> replacements;
   std::string revision;
   uint64_t nodes = 0;
   uint64_t objects = 0;
@@ -68,6 +72,11 @@ Answer failure_of(const Upkeep& upkeep) {
 
 Answer another_run_in(const ObjectKey& cluster, InstanceId place) {
   return Answer::conflict(fmt::format("another run is in pod {}", pod_name(cluster.name, place)));
+}
+
+std::unexpected<Error> unlisted_claims(const Copies& copies, const ObjectKey& cluster) {
+  const Status fresh = copies.claims_are_fresh(cluster);
+  return fail(fresh ? "the claims were not listed yet" : fresh.error().text);
 }
 
 Answer no_set_for(int shard) {
@@ -133,6 +142,8 @@ struct KubernetesBackend::Basis {
   std::map<int, Refusal> refusals;  // by shard
   Resizer resizer;
 
+  std::map<int, Trouble> refused_successors;  // by shard
+
   kube::Object authority;  // the Secret that the credentials were read from
   std::shared_ptr<const AdminCredentials> credentials;
 
@@ -178,6 +189,10 @@ struct KubernetesBackend::Basis {
     if (auto suspected = suspected_config(cluster, config_problem, objects)) out.push_back(*suspected);
     std::erase_if(refusals, [](const auto& refusal) { return monotonic_now() - refusal.second.at > kRefusalShown; });
     for (const auto& [shard, refusal] : refusals) out.push_back(refusal.trouble);
+    std::erase_if(refused_successors, [&](const auto& refused) {
+      return replacement_in(cluster.status.replacements, refused.first) == nullptr;
+    });
+    for (const auto& [shard, trouble] : refused_successors) out.push_back(trouble);
     return out;
   }
 };
@@ -217,16 +232,29 @@ std::shared_ptr<KubernetesBackend::Basis> KubernetesBackend::basis_of(const Redi
   return basis;
 }
 
+Status KubernetesBackend::choose_persistence(RedisCluster& cluster) {
+  PersistenceFacts facts{.before = cluster.status.persistence, .memory_limit = memory_limit_of(cluster.spec)};
+  if (!facts.before) {
+    if (Status fresh = copies_.fresh(cluster.key); !fresh) return fresh;
+    const ClusterObjects objects = objects_of(copies_, cluster);
+    facts.before = earlier_persistence(cluster, objects);
+    if (!facts.before) facts.retained_volume = largest_bound_claim(objects);
+    const PersistenceSpec& spec = cluster.spec.persistence;
+    if (!facts.before && !objects.claims_known && (spec.lacks_mode || spec.mode != PersistenceMode::kNone))
+      return unlisted_claims(copies_, cluster.key);
+  }
+  ops::choose_persistence(cluster, facts);
+  return {};
+}
+
 Result<World> KubernetesBackend::observe(const RedisCluster& cluster, const CallContext& call) {
   if (auto ok = copies_.fresh(cluster.key); !ok) return std::unexpected(ok.error());
   // The labelled objects first: a pod that is adopted in between is then in both.
   const ClusterObjects labelled = objects_of(copies_, cluster);
   Objects objects = copies_.objects(cluster);
   if (has_unadopted_pod(labelled, cluster)) objects.complete = false;
-  if (objects.have_volumes() && !objects.claims) {
-    const Status fresh = copies_.claims_are_fresh(cluster.key);
-    return fail(fresh ? "the claims were not listed yet" : fresh.error().text);
-  }
+  if (!objects.claims && (objects.have_volumes() || !cluster.spec.persistence.storage.size.empty()))
+    return unlisted_claims(copies_, cluster.key);
   const History history = copies_.history(cluster, objects);
   World world = world_of(cluster, objects, history, wall_clock());
   world.memory_limit = memory_limit_of(cluster.spec);
@@ -315,6 +343,8 @@ Answer KubernetesBackend::maintain(const RedisCluster& cluster, const CallContex
       .labels = cluster.labels,
       .annotations = cluster.annotations,
       .volumes = cluster.status.volumes,
+      .persistence = cluster.status.persistence,
+      .replacements = cluster.status.replacements,
       .revision = basis->revision,
       .nodes = checksum_of_nodes(cluster.status),
       .objects = objects.fingerprint(),
@@ -478,14 +508,24 @@ Answer KubernetesBackend::replace(Basis& basis, int shard, json changed, const C
   return Answer::accepted();
 }
 
-Answer KubernetesBackend::steer(const ObjectKey& cluster, int shard, const std::string& machine,
-                                const CallContext& call) {
+Answer KubernetesBackend::start_successor(const RedisCluster& cluster, InstanceId place, InstanceId replaced,
+                                          const CallContext& call) {
   const std::shared_ptr<Basis> basis = basis_of(cluster);
-  const kube::Object set = basis->set_of(shard);
-  if (!set) return no_set_for(shard);
-  json changed = *set;
-  steer_to(changed["spec"]["template"], machine);
-  return replace(*basis, shard, std::move(changed), call);
+  const kube::Object set = basis->set_of(place.shard);
+  if (!set) return no_set_for(place.shard);
+  if (replicas_of(*set) != place.ordinal) return Answer::conflict("the shard has another size");
+  const ClusterObjects objects = objects_of(copies_, cluster);
+  if (objects.pods.contains(place)) return Answer::accepted();
+  Upkeep upkeep({client_, store_, user_secrets_, platform_, options_}, cluster, objects, basis->memory, call);
+  basis->refused_successors.erase(place.shard);
+  if (make_successor(upkeep, *set, place, replaced)) return Answer::accepted();
+  if (!upkeep.troubles().empty()) basis->refused_successors[place.shard] = upkeep.troubles().back();
+  return failure_of(upkeep);
+}
+
+Answer KubernetesBackend::delete_pod(const json& pod, const CallContext& call) {
+  const auto removed = client_.remove(kube::kPods, kube::key_of(pod), {.uid = object_uid(pod)}, call);
+  return removed ? Answer::accepted() : kube::answer_of(removed.error());
 }
 
 kube::Object KubernetesBackend::pod_of_run(const ObjectKey& cluster, InstanceId id,
@@ -514,8 +554,7 @@ Answer KubernetesBackend::restart(const ObjectKey& cluster, InstanceId id, const
   const kube::Object pod = pod_of_run(cluster, id, incarnation);
   if (!pod) return another_run_in(cluster, id);
   if (Answer checked = check_restart(cluster, id, call); !checked.ok()) return checked;
-  const auto removed = client_.remove(kube::kPods, kube::key_of(*pod), {.uid = run_name(incarnation).uid}, call);
-  return removed ? Answer::accepted() : kube::answer_of(removed.error());
+  return delete_pod(*pod, call);
 }
 
 Answer KubernetesBackend::check_restart(const ObjectKey& cluster, InstanceId id, const CallContext& call) {
@@ -530,6 +569,8 @@ Answer KubernetesBackend::check_restart(const ObjectKey& cluster, InstanceId id,
 
 Answer KubernetesBackend::remove_highest(const ObjectKey& cluster, InstanceId highest, const Incarnation& incarnation,
                                          const CallContext& call) {
+  if (const kube::Object pod = pod_of_run(cluster, highest, incarnation); pod && is_successor(*pod))
+    return delete_pod(*pod, call);
   const std::shared_ptr<Basis> basis = basis_of(cluster);
   const auto found = basis->shards.find(highest.shard);
   if (found == basis->shards.end() || highest.ordinal >= replicas_of(*found->second)) return Answer::accepted();
@@ -544,6 +585,11 @@ Answer KubernetesBackend::remove_highest(const ObjectKey& cluster, InstanceId hi
 Answer KubernetesBackend::remove_shard(const ObjectKey& cluster, int shard, const CallContext& call) {
   const std::shared_ptr<Basis> basis = basis_of(cluster);
   if (!basis->shards.empty() && basis->shards.rbegin()->first > shard) return Answer::refused("not the highest shard");
+  for (const auto& [place, incarnation] : basis->places) {
+    const kube::Object pod = place.shard == shard ? pod_of_run(cluster, place, incarnation) : nullptr;
+    if (!pod || !is_successor(*pod)) continue;
+    if (Answer deleted = delete_pod(*pod, call); !deleted.ok()) return deleted;
+  }
   const auto found = basis->shards.find(shard);
   if (found == basis->shards.end()) return Answer::accepted();
   const json& set = *found->second;
@@ -585,8 +631,7 @@ Answer KubernetesBackend::replace_volume(const RedisCluster& cluster, InstanceId
         client_.remove(kube::kClaims, {cluster.key.namespace_name, claim_name_of(*pod)}, {.uid = volume}, call);
     if (!removed) return kube::answer_of(removed.error());
   }
-  const auto ended = client_.remove(kube::kPods, kube::key_of(*pod), {.uid = object_uid(*pod)}, call);
-  return ended ? Answer::accepted() : kube::answer_of(ended.error());
+  return delete_pod(*pod, call);
 }
 
 Answer KubernetesBackend::hibernate(const ObjectKey& cluster, int shard, const CallContext& call) {

@@ -26,6 +26,7 @@ class KubernetesBackend final : public Backend {
   KubernetesBackend(kube::Client& client, kube::KubernetesStore& store, const std::vector<std::string>& namespaces,
                     const KubernetesOptions& options = {});
 
+  Status choose_persistence(RedisCluster& cluster) override;
   Result<World> observe(const RedisCluster& cluster, const CallContext& call) override;
   void take_charge(const RedisCluster& cluster, const CallContext& call) override;
   Answer restore_owners(const RedisCluster& cluster, const CallContext& call) override;
@@ -41,7 +42,8 @@ class KubernetesBackend final : public Backend {
   Answer report_absent(const ObjectKey& cluster, const CallContext& call) override;
   Answer ensure_shard(const RedisCluster& cluster, int shard, int size, const std::string& revision,
                       const CallContext& call) override;
-  Answer steer(const ObjectKey& cluster, int shard, const std::string& machine, const CallContext& call) override;
+  Answer start_successor(const RedisCluster& cluster, InstanceId place, InstanceId replaced,
+                         const CallContext& call) override;
   Answer resize(const RedisCluster& cluster, InstanceId id, const Incarnation& incarnation,
                 const CallContext& call) override;
   Answer confirm_resize(const ObjectKey& cluster, InstanceId id, const Incarnation& incarnation,
@@ -72,6 +74,7 @@ class KubernetesBackend final : public Backend {
 
   // Null: another run is in that place, or none.
   kube::Object pod_of_run(const ObjectKey& cluster, InstanceId id, const Incarnation& incarnation) const;
+  Answer delete_pod(const json& pod, const CallContext& call);
   // Stores the shard's StatefulSet with this revision, unless no pod could be made from it.
   Answer give_revision(Upkeep& upkeep, Basis& basis, int shard, int size, const std::string& revision);
   // Refused, and remembered for the status, when the API server would not make a pod of `set` in the place of

@@ -17,6 +17,7 @@ inline constexpr std::string_view kManager = "guccho-operator";
 inline constexpr const char* kManagedByLabel = "app.kubernetes.io/managed-by";
 inline constexpr const char* kClusterLabel = "guccho.io/cluster";
 inline constexpr const char* kShardLabel = "guccho.io/shard";
+inline constexpr const char* kPodNameLabel = "statefulset.kubernetes.io/pod-name";
 inline constexpr const char* kRoleLabel = "guccho.io/role";
 inline constexpr const char* kListenerLabel = "guccho.io/listener";
 inline constexpr const char* kUserLabel = "guccho.io/user";
@@ -28,7 +29,8 @@ inline constexpr const char* kPasswordForLabel = "guccho.io/password-for";
 
 // Annotations.
 inline constexpr const char* kRevisionAnnotation = "guccho.io/revision";  // of a pod and of a StatefulSet's template
-inline constexpr const char* kOwnerAnnotation = "guccho.io/owner";  // the RedisCluster's uid, where no reference has it
+// The RedisCluster's uid, where no reference has it. Of a claim: the uid of the RedisCluster that has used it.
+inline constexpr const char* kOwnerAnnotation = "guccho.io/owner";
 inline constexpr const char* kTermAnnotation = "guccho.io/term";    // the greatest that led this StatefulSet
 inline constexpr const char* kLeaseAnnotation = "guccho.io/lease";  // the Lease that counts that term
 // Of a pod: the revision whose resources it has got in place, and "REVISION TIME" of a resize that has not ended.
@@ -42,6 +44,10 @@ inline constexpr const char* kSourceAnnotation = "guccho.io/source";
 inline constexpr const char* kChecksumAnnotation = "guccho.io/checksum";
 // Of a claim: the size and the class that the operator asked for, with a blank between them.
 inline constexpr const char* kStorageAnnotation = "guccho.io/storage";
+// Of a claim: the operator has made it for a successor.
+inline constexpr const char* kSuccessorAnnotation = "guccho.io/successor";
+// Of a pod: with the value "true", a person asks for its replacement.
+inline constexpr const char* kReplaceAnnotation = "guccho.io/replace";
 // Of a StatefulSet: when the operator saw that the API server takes its missing pod again.
 inline constexpr const char* kRetriedAnnotation = "guccho.io/retried";
 // Of a template and its pods, by `kubectl rollout restart`.
@@ -52,8 +58,6 @@ inline constexpr const char* kAwakeSizeAnnotation = "guccho.io/awake-size";
 
 // Follows the revision of a pod that was made from an edited template and cannot start.
 inline constexpr const char* kEditedSuffix = "-edited";
-// Of a StatefulSet's template while its next pod must start on one machine: that machine.
-inline constexpr const char* kSteerAnnotation = "guccho.io/next-machine";
 
 // Every pod has an address of its own, so that all have the same ports.
 inline constexpr uint16_t kPort = 6379;

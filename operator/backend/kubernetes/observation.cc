@@ -9,6 +9,7 @@
 
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/resizing.h"
+#include "operator/backend/kubernetes/successors.h"
 #include "operator/backend/kubernetes/volumes.h"
 #include "operator/model/print.h"
 #include "operator/model/render.h"
@@ -99,6 +100,10 @@ std::set<std::string> taints_of(const json& machine) {
   return keys;
 }
 
+std::string zone_of(const json& machine) {
+  return text(machine, {"metadata", "labels", "topology.kubernetes.io/zone"});
+}
+
 // Why a pod whose container never ran does not run it.
 std::string waiting_for(const json& pod) {
   std::string reason = text(node_container(pod), {"state", "waiting", "reason"});
@@ -119,6 +124,17 @@ Life life_of(const json& pod, const json* machine, UnixMillis now) {
   if (!has(container, "running")) return Pending{waiting_for(pod)};
   if (part(pod, {"metadata"}).contains("deletionTimestamp")) return Terminating{};
   return Running{};
+}
+
+// `machine` and `claim` may be null.
+std::optional<UnixMillis> stranded_since(const json& pod, const json* machine, const json* claim, UnixMillis now) {
+  if (machine) {
+    const json& ready = condition(*machine, "Ready");
+    if (text(ready, {"status"}) != "True") return time_at(ready, {"lastTransitionTime"}, now);
+  }
+  const json& scheduled = condition(pod, "PodScheduled");
+  if (text(scheduled, {"reason"}) != "Unschedulable" || !claim || was_never_bound(*claim)) return std::nullopt;
+  return time_at(scheduled, {"lastTransitionTime"}, now);
 }
 
 Endpoints endpoints_of(const json& pod) {
@@ -169,7 +185,6 @@ class Reader {
       if (awake_size_of(set)) world.hibernated_shards.insert(*shard);
       const json& annotations = part(set, {"spec", "template", "metadata", "annotations"});
       restarted_at_[*shard] = text(annotations, {kRestartedAtAnnotation});
-      if (annotations.contains(kSteerAnnotation)) world.steered[*shard] = text(annotations, {kSteerAnnotation});
     }
     for (const json& pod : objects_.pods) {
       if (const auto place = place_of(text(pod, {"metadata", "name"}))) places[*place] = &pod;
@@ -183,34 +198,51 @@ class Reader {
     for (const NodeSummary& node : cluster_.status.nodes) {
       if (const auto evidence = end_of(node)) world.ended.push_back({node.id, node.run, *evidence, is_presumed(node)});
       const json* claim = claim_at(node.instance);
-      if (places.contains(node.instance) || !claim || text(*claim, {"metadata", "uid"}) != node.volume) continue;
-      const bool goes = part(*claim, {"metadata"}).contains("deletionTimestamp");
-      world.left_storage.push_back(
-          {node.volume, node.instance, goes ? StorageState::kReleasing : StorageState::kPresent});
+      if (!places.contains(node.instance) && claim && text(*claim, {"metadata", "uid"}) == node.volume)
+        world.left_storage.push_back(left_storage_of(*claim, node.instance));
     }
-    world.unused_claims = unused_claims(world);
-    const Condition* limited = cluster_.status.condition("PlacementLimited");
-    if (limited && limited->status == ConditionStatus::kTrue) world.open_machines = open_machines(world);
+    add_claims(world);
+    if (may_move_pod(world)) world.open_machines = open_machines(world);
     return world;
   }
 
  private:
-  std::vector<InstanceId> unused_claims(const World& world) const {
-    std::vector<InstanceId> out;
-    if (!objects_.claims || !has_volumes_) return out;
+  static StorageInfo left_storage_of(const json& claim, InstanceId place) {
+    const bool goes = part(claim, {"metadata"}).contains("deletionTimestamp");
+    return {text(claim, {"metadata", "uid"}), place, goes ? StorageState::kReleasing : StorageState::kPresent};
+  }
+
+  void add_claims(World& world) const {
+    if (!objects_.claims || (!has_volumes_ && cluster_.spec.persistence.storage.size.empty())) return;
     for (const json& claim : *objects_.claims) {
       const std::string name = text(claim, {"metadata", "name"});
-      if (!name.starts_with(kClaimPrefix) || text(claim, {"status", "phase"}) != "Bound") continue;
-      const auto place = place_of(name.substr(kClaimPrefix.size()));
-      if (place && !world.find(*place) && !part(claim, {"metadata"}).contains("deletionTimestamp"))
-        out.push_back(*place);
+      const auto place = name.starts_with(kClaimPrefix) ? place_of(name.substr(kClaimPrefix.size())) : std::nullopt;
+      if (!place) continue;
+      const bool is_foreign = is_foreign_claim(cluster_, claim);
+      if (is_foreign) world.foreign_claims.insert(*place);
+      if (world.find(*place)) continue;
+      const bool goes = part(claim, {"metadata"}).contains("deletionTimestamp");
+      if (has_volumes_ && !goes && text(claim, {"status", "phase"}) == "Bound") world.unused_claims.push_back(*place);
+      // The status lacks a successor that has never answered.
+      if (!is_foreign && part(claim, {"metadata", "annotations"}).contains(kSuccessorAnnotation) &&
+          !std::ranges::contains(world.left_storage, *place, &StorageInfo::place))
+        world.left_storage.push_back(left_storage_of(claim, *place));
     }
-    return out;
+  }
+
+  // The list of machines takes long to make in a large Kubernetes.
+  bool may_move_pod(const World& world) const {
+    const Condition* limited = cluster_.status.condition("PlacementLimited");
+    if (limited && limited->status == ConditionStatus::kTrue) return true;
+    std::set<std::pair<int, std::string_view>> taken;
+    return std::ranges::any_of(world.instances, [&](const Instance& instance) {
+      return instance.stranded_since || !taken.emplace(instance.id.shard, instance.host_name).second;
+    });
   }
 
   // Our pods tolerate the taints of the machines that they run on. The scheduler has the last word.
-  std::vector<std::string> open_machines(const World& world) const {
-    std::vector<std::string> out;
+  std::map<std::string, std::string> open_machines(const World& world) const {
+    std::map<std::string, std::string> out;
     if (!objects_.machines) return out;
     std::set<std::string> tolerated;
     for (const Instance& instance : world.instances) {
@@ -219,7 +251,7 @@ class Reader {
     for (const auto& [name, host] : *objects_.machines) {
       const bool open =
           text(condition(host, "Ready"), {"status"}) == "True" && part(host, {"spec", "unschedulable"}) != true;
-      if (open && std::ranges::includes(tolerated, taints_of(host))) out.push_back(name);
+      if (open && std::ranges::includes(tolerated, taints_of(host))) out[name] = zone_of(host);
     }
     return out;
   }
@@ -278,6 +310,14 @@ class Reader {
     });
   }
 
+  bool machine_may_return(InstanceId place) const {
+    const json* host = nullptr;
+    for (const NodeSummary& node : cluster_.status.nodes) {
+      if (node.instance == place) host = machine(node.machine);
+    }
+    return host != nullptr && !is_out_of_service(*host);
+  }
+
   Instance running(InstanceId place, const json& pod) const {
     Instance out;
     out.id = place;
@@ -288,15 +328,27 @@ class Reader {
     out.storage = {.id = text(pod, {"metadata", "uid"}), .place = place, .state = StorageState::kPresent, .size = 0};
     out.keeps_files = has_volumes_ && !has_empty_dir(pod);
     out.has_outdated_volume = !out.keeps_files && !cluster_.spec.persistence.storage.size.empty();
-    if (const json* claim = out.keeps_files ? claim_at(place) : nullptr) {
+    const json* claim = out.keeps_files ? claim_at(place) : nullptr;
+    if (claim) {
       out.volume = text(*claim, {"metadata", "uid"});
-      out.storage.size = static_cast<uint64_t>(quantity_millis(storage_asked_by(*claim).size) / 1000);
+      out.storage.size = quantity_bytes(storage_asked_by(*claim).size);
       out.has_outdated_volume = is_outdated_claim(cluster_, *claim);
+      out.has_deleted_volume = part(*claim, {"metadata"}).contains("deletionTimestamp");
     }
-    out.endpoints = endpoints_of(pod);
+    // The planner must neither ask nor replace a node with another cluster's keys.
+    if (claim && !is_starting(cluster_.status) && is_foreign_claim(cluster_, *claim)) {
+      out.life = Pending{"its PVC is not this cluster's"};
+      out.has_outdated_volume = false;
+    } else {
+      out.endpoints = endpoints_of(pod);
+      out.replacement_asked = text(pod, {"metadata", "annotations", kReplaceAnnotation}) == "true";
+      out.stranded_since = stranded_since(pod, host, claim, now_);
+    }
+    out.is_successor = is_successor(pod);
+    out.machine_may_return = out.stranded_since && machine_may_return(place);
     out.ready = text(condition(pod, "Ready"), {"status"}) == "True";
     if (host) {
-      out.zone = text(*host, {"metadata", "labels", "topology.kubernetes.io/zone"});
+      out.zone = zone_of(*host);
       out.boot = text(*host, {"status", "nodeInfo", "bootID"});
       out.evicting = part(*host, {"spec", "unschedulable"}) == true;
     }
@@ -444,14 +496,13 @@ std::optional<Trouble> blocked_drain(const RedisCluster& cluster, const Objects&
              !node.ended && !is_cordoned(objects, node.machine);
     });
     if (copied) continue;
-    const bool none_asked = cluster.spec.replicas_per_primary == 0;
     return Trouble{
         "DrainBlocked", "OnlyCopy",
-        fmt::format("machine {} is cordoned, and pod {} on it has the only copy of shard {}: {}. {}", primary.machine,
-                    pod_name(cluster.key.name, primary.instance), primary.instance.shard,
+        fmt::format("machine {} is cordoned, and pod {} on it has the only copy of shard {}: {}. The pod can "
+                    "go once a {} on another machine is in sync: see that one has room",
+                    primary.machine, pod_name(cluster.key.name, primary.instance), primary.instance.shard,
                     cluster.spec.disruption_budget ? "its eviction is refused" : "its eviction loses the keys",
-                    none_asked ? "Set spec.replicasPerPrimary to 1 or more: the pod can go once a replica is in sync"
-                               : "The pod can go once a replica on another machine is in sync: see that one has room")};
+                    cluster.spec.replicas_per_primary == 0 ? "successor" : "replica")};
   }
   return std::nullopt;
 }

@@ -209,7 +209,7 @@ json node_resources_of(const RedisClusterSpec& spec) {
 uint64_t memory_limit_of(const RedisClusterSpec& spec) {
   const json resources = node_resources_of(spec);
   const json& limit = member_at(resources, {"limits", "memory"});
-  return static_cast<uint64_t>(quantity_millis(limit.is_string() ? limit.get<std::string>() : limit.dump()) / 1000);
+  return quantity_bytes(limit.is_string() ? limit.get<std::string>() : limit.dump());
 }
 
 json stateful_set(const RedisCluster& cluster, int shard, int size, const std::string& revision, PodUser user) {

@@ -8,6 +8,7 @@
 #include "node/base/words.h"
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/pods.h"
+#include "operator/backend/kubernetes/successors.h"
 #include "operator/model/render.h"
 #include "operator/settings/record.h"
 
@@ -170,13 +171,15 @@ json nodes_service(const RedisCluster& cluster) {
 json disruption_budget(const RedisCluster& cluster, int shard, int size) {
   json metadata = metadata_of(cluster, shard_name(cluster.key.name, shard));
   metadata["labels"][kShardLabel] = std::to_string(shard);
-  return {
-      {"apiVersion", "policy/v1"},
-      {"kind", "PodDisruptionBudget"},
-      {"metadata", metadata},
-      {"spec",
-       {{"minAvailable", std::max(1, size - 1)},
-        {"selector", {{"matchLabels", {{kClusterLabel, cluster.key.name}, {kShardLabel, std::to_string(shard)}}}}}}}};
+  const json in_shard = {{"key", kShardLabel},
+                         {"operator", "In"},
+                         {"values", json::array({std::to_string(shard), successor_label(shard)})}};
+  const json selector = {{"matchLabels", {{kClusterLabel, cluster.key.name}}},
+                         {"matchExpressions", json::array({in_shard})}};
+  return {{"apiVersion", "policy/v1"},
+          {"kind", "PodDisruptionBudget"},
+          {"metadata", metadata},
+          {"spec", {{"minAvailable", size <= 1 ? size : size - 1}, {"selector", selector}}}};
 }
 
 }  // namespace guccho::ops::kubernetes

@@ -44,7 +44,7 @@ config::LiveDirectives port_directives(const RedisCluster& cluster);
 // Every node, ready or not: nodes find each other by its names.
 json nodes_service(const RedisCluster& cluster);
 
-// One of a shard's `size` pods may be evicted at a time, and never its only one.
+// One of a shard's `size` pods may be evicted at a time, and never its only one. A successor counts as one of them.
 json disruption_budget(const RedisCluster& cluster, int shard, int size);
 
 // A Secret of this cluster that holds what `data` says: text, not yet in base64.

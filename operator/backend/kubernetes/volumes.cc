@@ -8,6 +8,7 @@
 #include "operator/backend/kubernetes/json_path.h"
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/pods.h"
+#include "operator/model/print.h"
 #include "operator/model/render.h"
 
 namespace guccho::ops::kubernetes {
@@ -72,11 +73,31 @@ bool can_become(const StorageSpec& made, const StorageSpec& wanted) {
   return made.storage_class == wanted.storage_class && !is_larger(made.size, wanted.size);
 }
 
+bool was_never_bound(const json& claim) {
+  const std::string& phase = string_at(claim, {"status", "phase"});
+  const auto lacks = [&](const char* field) { return member_at(claim, {"spec", field}).is_null(); };
+  return (phase.empty() || phase == "Pending") && string_at(claim, {"spec", "volumeName"}).empty() &&
+         lacks("dataSource") && lacks("dataSourceRef") && lacks("selector") &&
+         !member_at(claim, {"metadata", "annotations"}).contains("pv.kubernetes.io/bind-completed") &&
+         !member_at(claim, {"metadata", "labels"}).contains("velero.io/restore-name");
+}
+
+bool is_foreign_claim(const RedisCluster& cluster, const json& claim) {
+  const std::string& owner = string_at(claim, {"metadata", "annotations", kOwnerAnnotation});
+  if (owner == cluster.uid || was_never_bound(claim) ||
+      std::ranges::contains(cluster.status.nodes, object_uid(claim), &NodeSummary::volume))
+    return false;
+  const Result<UnixMillis> made = parse_time(string_at(claim, {"metadata", "creationTimestamp"}));
+  return !owner.empty() || (made && *made < cluster.created);
+}
+
+bool has_chosen_size(const RedisCluster& cluster) {
+  return cluster.status.persistence && cluster.status.persistence->size_is_chosen;
+}
+
 bool is_outdated_claim(const RedisCluster& cluster, const json& claim) {
   const StorageSpec& wanted = cluster.spec.persistence.storage;
   if (wanted.size.empty()) return false;
-  // The operator may have ended between the deletion of a claim and that of its pod.
-  if (is_being_deleted(claim) && replaces_volumes(cluster.status)) return true;
   const bool has_class = storage_in_claim(claim).storage_class == wanted.storage_class;
   // A person made this claim, and may have chosen its size.
   if (!member_at(claim, {"metadata", "annotations"}).contains(kStorageAnnotation))
@@ -106,7 +127,11 @@ bool mounts_its_claim(const json& pod) {
 
 std::vector<Trouble> troubles_of_storage(const RedisCluster& cluster, const std::vector<json>& stateful_sets) {
   const PersistenceSpec& wanted = cluster.spec.persistence;
-  if (!wanted.storage.size.empty()) return {};
+  if (!wanted.storage.size.empty()) {
+    if (wanted.mode != PersistenceMode::kNone) return {};
+    return {{"PersistenceUnavailable", "NoFiles",
+             "the nodes have PVCs, but keep no keys on them. Set spec.persistence.mode to log"}};
+  }
   for (const json& set : stateful_sets) {
     const std::string made = storage_of(set).size;
     if (made.empty() || has_outdated_claim_template(cluster, set)) continue;
@@ -115,13 +140,15 @@ std::vector<Trouble> troubles_of_storage(const RedisCluster& cluster, const std:
   }
   if (wanted.mode == PersistenceMode::kNone) return {};
   return {{"PersistenceUnavailable", "NoStorage",
-           "spec.persistence.storage.size is not set: files outlive a container, not its pod"}};
+           "the nodes have no PVCs, so their files end with their pods. Set spec.persistence.storage.size"}};
 }
 
 std::string missing_growth(const RedisCluster& cluster, const json& claim) {
   const std::string& wanted = cluster.spec.persistence.storage.size;
   const std::string& capacity = string_at(claim, {"status", "capacity", "storage"});
   if (capacity.empty() || !is_larger(wanted, capacity)) return "";
+  // Nobody has asked for a chosen size, so nothing waits for a claim that refuses it.
+  if (has_chosen_size(cluster) && is_larger(wanted, requested_size(claim))) return "";
   std::string text = fmt::format("claim {} has {} of {}", object_name(claim), capacity, wanted);
   for (const json& condition : member_at(claim, {"status", "conditions"})) {
     if (string_at(condition, {"type"}) == "FileSystemResizePending")

@@ -33,6 +33,13 @@ std::string storage_text(const StorageSpec& storage);
 // A claim can grow once it is bound.
 bool can_become(const StorageSpec& made, const StorageSpec& wanted);
 
+// A claim that waits for a restore or for a chosen volume is unbound too, but stands for data.
+bool was_never_bound(const json& claim);
+// Whether this claim may hold data that is not this cluster's. The operator marks each claim that a cluster uses. One
+// without a mark is foreign if it is older than the resource.
+bool is_foreign_claim(const RedisCluster& cluster, const json& claim);
+bool has_chosen_size(const RedisCluster& cluster);
+
 // Whether only a new claim, or a new StatefulSet, can give what the spec asks for.
 bool is_outdated_claim(const RedisCluster& cluster, const json& claim);
 bool has_outdated_claim_template(const RedisCluster& cluster, const json& set);

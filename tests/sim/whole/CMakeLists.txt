@@ -1,6 +1,6 @@
 # The operator over simulated nodes: the fake world, which the operator's unit tests use too, and the program whole_sim.
 guccho_library(guccho_fake_world COLD
-  SOURCES fake_leaders.cc fake_pods.cc fake_resize.cc fake_settings.cc fake_volumes.cc fake_world.cc sim_node.cc sim_nodes.cc
+  SOURCES fake_leaders.cc fake_machines.cc fake_pods.cc fake_resize.cc fake_settings.cc fake_volumes.cc fake_world.cc sim_node.cc sim_nodes.cc
           status_reader.cc
   DEPS guccho_operator_backend guccho_admin_orders guccho_sim)
 if(GUCCHO_SANITIZE)

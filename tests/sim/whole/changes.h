@@ -16,6 +16,8 @@ struct Setup {
   bool acknowledges_replica = false;
   bool has_pods = true;      // otherwise the nodes are local processes
   bool is_released = false;  // the nodes are of the last release
+  int machines = 3;
+  bool has_local_volumes = false;  // a stranded pod then gets its successor after a short time
 
   std::string str() const;
 };
@@ -29,8 +31,13 @@ struct Change {
   void (*prepare)(Setup&) = nullptr;
   // No peer is left to notice an old or a copied volume. Only sweeps play such a change.
   bool leaves_one_node = false;
+  // Takes back the part of the change that is not in the spec.
+  void (*revert)(OperatedCluster&) = nullptr;
+  bool needs_local_volumes = false;  // only some random runs have them
 };
 
 std::span<const Change> all_changes();
+// Those that need no local volumes.
+std::span<const Change> common_changes();
 
 }  // namespace guccho::ops

@@ -10,21 +10,33 @@
 
 namespace guccho::ops {
 
-// As the pods' soft rules have it: apart from its shard first, then on the emptiest machine.
+// As the pods' rules have it: apart from its shard first, by machine before zone, then on the emptiest machine. The
+// shard's pods ignore a successor, and that ignores the member that it replaces.
 std::string FakeWorld::machine_for(InstanceId place) const {
-  if (const auto steered = steered_.find(place.shard); steered != steered_.end()) return steered->second;
+  const Place& own = places_.at(place);
+  const Replacement* replacement = replacement_in(resource_.status.replacements, place.shard);
+  const bool follows_successor =
+      replacement != nullptr && replacement->place == place && replacement->why == Replacement::Why::kPlacement;
   const auto load = [&](const std::string& machine) {
     int of_shard = 0;
+    int in_zone = 0;
+    int attraction = 0;
     int all = 0;
     for (const auto& [id, other] : places_) {
-      if (other.instance.absent || other.instance.host_name != machine || id == place) continue;
-      of_shard += id.shard == place.shard ? 1 : 0;
+      const Instance& pod = other.instance;
+      if (pod.absent || id == place || (own.instance.is_successor && id == own.replaced)) continue;
+      const bool repels = id.shard == place.shard && !pod.is_successor;
+      in_zone += repels && pods->zones.contains(machine) && pod.zone == pods->zones.at(machine) ? 1 : 0;
+      if (pod.host_name != machine) continue;
+      of_shard += repels ? 1 : 0;
+      attraction += id.shard == place.shard && pod.is_successor && follows_successor ? 1 : 0;
       ++all;
     }
-    return std::tuple(of_shard, all);
+    return std::tuple(of_shard, in_zone, -attraction, all);
   };
   const auto best = std::ranges::min_element(pods->machines, {}, load);
-  return best == pods->machines.end() ? "" : *best;
+  if (best == pods->machines.end()) return "";
+  return templates_.at(own.made_as).spec.placement.required && std::get<0>(load(*best)) != 0 ? "" : *best;
 }
 
 bool FakeWorld::schedule(Place& place) {
@@ -35,7 +47,8 @@ bool FakeWorld::schedule(Place& place) {
     place.memory_limit = memory_limit;
     place.resize_began.reset();
     place.resize_refusal.clear();
-    instance.absent = instance.crash_loop = instance.restart_asked = false;
+    instance.absent = instance.crash_loop = instance.restart_asked = instance.replacement_asked = false;
+    instance.stranded_since.reset();
     place.made_as = instance.revision = place.revision;
     instance.incarnation = Incarnation{fmt::format("pending-{}/0", ++starts_)};
     instance.life = Pending{"Unschedulable"};
@@ -44,9 +57,16 @@ bool FakeWorld::schedule(Place& place) {
   }
   if (!instance.host_name.empty()) return true;
   if (!bind_claim(place)) return false;
-  const std::string machine = place.bound_to.empty() ? machine_for(instance.id) : place.bound_to;
-  if (pods->unschedulable.contains(place.made_as) || !pods->machines.contains(machine)) return false;
+  const auto bound = bound_to_.find(instance.id);
+  const std::string machine = bound == bound_to_.end() ? machine_for(instance.id) : bound->second;
+  if (pods->unschedulable.contains(place.made_as) || !pods->machines.contains(machine)) {
+    if (bound != bound_to_.end() && !instance.stranded_since) instance.stranded_since = now();
+    return false;
+  }
   instance.host_name = machine;
+  instance.stranded_since.reset();
+  if (pods->zones.contains(machine)) instance.zone = pods->zones.at(machine);
+  if (pods->local_volumes && instance.keeps_files) bound_to_[instance.id] = machine;
   return true;
 }
 
@@ -59,8 +79,7 @@ void FakeWorld::end_pod(Place& place) {
     // Kubernetes cannot take a claim's deletion back, whatever has happened since.
     const auto forget = [&] { forget_volume(place.instance.id); };
     decided ? nodes_.cluster.as_stop(*decided, forget) : forget();
-    claims_.erase(place.instance.id);
-    place.bound_to.clear();
+    erase_claim(place.instance.id);
   }
 }
 
@@ -84,14 +103,20 @@ void FakeWorld::restart_by_hand(int shard) {
   }
 }
 
-void FakeWorld::lose_machine(const std::string& machine) {
-  pods->machines.erase(machine);
-  for (auto& [id, place] : places_) {
-    if (place.instance.absent || place.instance.host_name != machine) continue;
-    if (SimNode* node = nodes_.find(id)) node->process.cut_power();
-    end_pod(place);
-    if (pods->claims) place.bound_to = machine;
-  }
+Answer FakeWorld::start_successor(const RedisCluster& cluster, InstanceId id, InstanceId replaced, const CallContext&) {
+  return perform("start_successor " + id.str(), [&] {
+    if (has_place(id)) return Answer::accepted();
+    if (size_of(id.shard) != id.ordinal) return Answer::conflict("the shard has another size");
+    claims_.try_emplace(
+        id, replaces_volumes(cluster.status) ? cluster.spec.persistence.storage : claim_templates_[id.shard]);
+    add_place(cluster.key, id, places_.lower_bound({id.shard, 0})->second.revision);
+    Place& place = places_.at(id);
+    place.instance.is_successor = true;
+    place.instance.keeps_files = pods->claims || !claims_.at(id).size.empty();
+    place.replaced = replaced;
+    ++changes_;
+    return Answer::accepted();
+  });
 }
 
 }  // namespace guccho::ops

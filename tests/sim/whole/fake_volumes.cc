@@ -1,6 +1,7 @@
 // The fake world's claims: their classes, their replacement, and the hibernation that leaves only them.
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "operator/model/render.h"
@@ -28,12 +29,14 @@ void FakeWorld::add_volumes(World& world, const RedisCluster& cluster) const {
   }
 }
 
-// As the real backend does, it also replaces the claims that were never bound.
+// As the real backend does, it waits until one claim of the new kind is bound, and replaces those that never were.
 Answer FakeWorld::keep_claim_templates(const RedisCluster& cluster) {
   const StorageSpec& wanted = cluster.spec.persistence.storage;
   if (!replaces_volumes(cluster.status) || cluster.status.hibernation) return Answer::accepted();
+  const bool works = !pods->missing_classes.contains(wanted.storage_class) &&
+                     std::ranges::any_of(claims_, [&](const auto& claim) { return !is_unlike(claim.second, wanted); });
   for (auto& [shard, made] : claim_templates_) {
-    if (!is_unlike(made, wanted)) continue;
+    if (!works || !is_unlike(made, wanted)) continue;
     return perform(fmt::format("replace_template {}", shard), [&, &replaced = made] {
       replaced = wanted;
       std::erase_if(claims_,
@@ -48,7 +51,25 @@ bool FakeWorld::bind_claim(Place& place) {
   const InstanceId id = place.instance.id;
   const StorageSpec& claim = claims_.try_emplace(id, claim_templates_[id.shard]).first->second;
   place.instance.keeps_files = pods->claims || !claim.size.empty();
+  if (place.instance.keeps_files && foreign_claims.contains(id))
+    nodes_.cluster.broken("own_volumes", id.str() + " mounts the claim of an earlier cluster");
   return !pods->missing_classes.contains(claim.storage_class);
+}
+
+void FakeWorld::erase_claim(InstanceId place) {
+  claims_.erase(place);
+  bound_to_.erase(place);
+}
+
+// A fault may strike the successor between the operator's look and its act, so this asks only for a pod with a machine.
+void FakeWorld::check_release(InstanceId place) {
+  const auto successor = places_.find({place.shard, resource_.spec.shard_size()});
+  const bool is_spec_changing = resource_.status.observed_generation != resource_.generation;
+  if (place.ordinal < resource_.spec.shard_size() && !is_spec_changing &&
+      (successor == places_.end() || successor->second.instance.host_name.empty()))
+    nodes_.cluster.broken("successor_first", place.str() + " is released before a successor runs");
+  if (is_on_silent_machine(places_.at(place)))
+    nodes_.cluster.broken("successor_first", place.str() + " is released without proof of its end");
 }
 
 Answer FakeWorld::replace_volume(const RedisCluster& /*cluster*/, InstanceId id, const Incarnation& incarnation,
@@ -57,6 +78,7 @@ Answer FakeWorld::replace_volume(const RedisCluster& /*cluster*/, InstanceId id,
     const auto found = places_.find(id);
     if (found == places_.end() || found->second.instance.incarnation != incarnation)
       return Answer::conflict("another incarnation runs");
+    check_release(id);
     found->second.claim_deleted_at = nodes_.cluster.now();
     terminate(found->second, Ending::kRestart);
     return Answer::accepted();

@@ -63,8 +63,8 @@ void FakeWorld::end(Place& place, const std::string& detail) {
 // The place stays Terminating until its node has stopped by itself.
 void FakeWorld::terminate(Place& place, Ending ending) {
   ++changes_;
-  place.ending = std::max(place.ending, ending);
-  if (nodes_.find(place.instance.id) == nullptr && place.ending == Ending::kRestart) {
+  place.ending = place.instance.is_successor ? Ending::kRemoval : std::max(place.ending, ending);
+  if (nodes_.find(place.instance.id) == nullptr && place.ending == Ending::kRestart && !is_on_silent_machine(place)) {
     finish_ending(place);
     return;
   }
@@ -75,20 +75,22 @@ void FakeWorld::terminate(Place& place, Ending ending) {
 bool FakeWorld::finish_ending(Place& place) {
   const bool is_removed = std::exchange(place.ending, Ending::kNone) == Ending::kRemoval;
   pods ? end_pod(place) : end(place, is_removed ? "removed" : "restarted");
-  if (is_removed && (!pods || place.instance.keeps_files)) left_.push_back(place.instance.storage);
+  if (is_removed && (!pods || claims_.contains(place.instance.id))) left_.push_back(place.instance.storage);
   return is_removed;
 }
 
 void FakeWorld::step() {
   if (!faults.stale) before_ = look();
+  evict_drained_pods();
   for (auto it = places_.begin(); it != places_.end();) {
-    const bool has_ended = it->second.ending != Ending::kNone && nodes_.find(it->first) == nullptr;
+    const bool has_ended = it->second.ending != Ending::kNone && nodes_.find(it->first) == nullptr &&
+                           !is_on_silent_machine(it->second);
     it = has_ended && finish_ending(it->second) ? places_.erase(it) : std::next(it);
   }
   for (auto& [id, place] : places_) {
     const bool idle =
         std::holds_alternative<Gone>(place.instance.life) || std::holds_alternative<Pending>(place.instance.life);
-    if (idle && !place.down && (!pods || schedule(place))) begin(place);
+    if (idle && !place.down && !is_on_silent_machine(place) && (!pods || schedule(place))) begin(place);
     if (!idle && pods && pods->short_lived.contains(place.made_as) && ++place.age > 1) {
       end(place, "OOMKilled");
       place.instance.crash_loop = true;
@@ -171,8 +173,8 @@ World FakeWorld::look() const {
   }
   if (!pods) return world;
   world.has_pods = true;
-  world.open_machines.assign(pods->machines.begin(), pods->machines.end());
-  world.steered = steered_;
+  add_machines(world);
+  world.foreign_claims = foreign_claims;
   for (const auto& [shard, former] : hibernated_) {
     world.hibernated_shards.insert(shard);
     world.revisions[shard] = former.second;
@@ -192,7 +194,7 @@ std::vector<EndedRun> FakeWorld::ended_runs(const World& world, const RedisClust
     const auto end = ended_.find(node.run.value);
     if (end == ended_.end()) continue;
     const Instance* place = world.find(node.instance);
-    const bool hidden = faults.unknown.contains(node.instance) || faults.unseen.contains(node.instance);
+    const bool hidden = is_hidden(node.instance) || faults.unseen.contains(node.instance);
     if (hidden && (!place || place->incarnation == node.run)) continue;
     out.push_back({node.id, node.run, end->second.evidence});
   }
@@ -208,7 +210,7 @@ Result<World> FakeWorld::observe(const RedisCluster& cluster, const CallContext&
   if (pods) add_volumes(world, cluster);
   for (Instance& instance : world.instances) {
     if (pods && has_place(instance.id)) instance.resizing = resizing_of(places_.at(instance.id), cluster);
-    if (faults.unknown.contains(instance.id)) instance.life = UnknownLife{now()};
+    if (is_hidden(instance.id)) instance.life = UnknownLife{now()};
   }
   if (faults.incomplete) {
     world.complete = false;
@@ -234,26 +236,31 @@ Answer FakeWorld::maintain(const RedisCluster& cluster, const CallContext&) {
 }
 
 int FakeWorld::size_of(int shard) const {
-  return static_cast<int>(
-      std::ranges::count_if(places_, [&](const auto& entry) { return entry.first.shard == shard; }));
+  return static_cast<int>(std::ranges::count_if(
+      places_, [&](const auto& entry) { return entry.first.shard == shard && !entry.second.instance.is_successor; }));
+}
+
+void FakeWorld::add_place(const ObjectKey& cluster, InstanceId id, const std::string& revision) {
+  Place& place = places_[id];
+  const std::string storage = cluster.name + "/" + id.str();
+  place.revision = revision;
+  place.instance.id = id;
+  place.instance.life = Pending{"its supervisor is starting"};
+  place.instance.absent = pods.has_value();
+  place.instance.keeps_files = !pods || pods->claims || claims_.contains(id);
+  place.instance.storage = {.id = storage, .place = id, .state = StorageState::kPresent};
+  place.instance.endpoints = {.admin = "fake:" + id.str()};
+  move_ports(id);
+  std::erase_if(left_, [&](const StorageInfo& left) { return left.id == storage; });
 }
 
 void FakeWorld::add_places(const ObjectKey& cluster, int shard, int size, const std::string& revision) {
-  for (int ordinal = 0; ordinal < size; ++ordinal) {
-    const InstanceId id{shard, ordinal};
-    const auto [it, fresh] = places_.try_emplace(id);
-    Place& place = it->second;
-    place.revision = revision;
-    if (!fresh) continue;
-    const std::string storage = cluster.name + "/" + id.str();
-    place.instance.id = id;
-    place.instance.life = Pending{"its supervisor is starting"};
-    place.instance.absent = pods.has_value();
-    place.instance.keeps_files = !pods || pods->claims;
-    place.instance.storage = {.id = storage, .place = id, .state = StorageState::kPresent};
-    place.instance.endpoints = {.admin = "fake:" + id.str()};
-    move_ports(id);
-    std::erase_if(left_, [&](const StorageInfo& left) { return left.id == storage; });
+  for (InstanceId id{shard, 0}; id.ordinal < size; ++id.ordinal) {
+    if (!has_place(id)) add_place(cluster, id, revision);
+    places_.at(id).instance.is_successor = false;
+  }
+  for (auto& [id, place] : places_) {
+    if (id.shard == shard) place.revision = revision;
   }
 }
 
@@ -265,14 +272,6 @@ Answer FakeWorld::ensure_shard(const RedisCluster& cluster, int shard, int size,
     templates_.try_emplace(revision, cluster);
     if (size_of(shard) == 0) claim_templates_[shard] = cluster.spec.persistence.storage;
     add_places(cluster.key, shard, size, revision);
-    return Answer::accepted();
-  });
-}
-
-Answer FakeWorld::steer(const ObjectKey&, int shard, const std::string& machine, const CallContext&) {
-  return perform(fmt::format("steer {} {}", shard, machine), [&] {
-    steered_[shard] = machine;
-    if (machine.empty()) steered_.erase(shard);
     return Answer::accepted();
   });
 }
@@ -301,7 +300,8 @@ Answer FakeWorld::remove_highest(const ObjectKey&, InstanceId highest, const Inc
   return perform("remove_highest " + highest.str(), [&] {
     const auto it = places_.find(highest);
     if (it == places_.end()) return Answer::accepted();
-    if (highest.ordinal != size_of(highest.shard) - 1) return Answer::refused("not the highest of its shard");
+    if (!it->second.instance.is_successor && highest.ordinal != size_of(highest.shard) - 1)
+      return Answer::refused("not the highest of its shard");
     if (it->second.instance.incarnation != incarnation) return Answer::conflict("another incarnation runs");
     terminate(it->second, Ending::kRemoval);
     return Answer::accepted();
@@ -327,7 +327,7 @@ Answer FakeWorld::release_storage(const ObjectKey&, const std::string& storage_i
     const auto left = std::ranges::find(left_, storage_id, &StorageInfo::id);
     if (left == left_.end()) return Answer::accepted();
     nodes_.mount(left->place, {});
-    claims_.erase(left->place);
+    erase_claim(left->place);
     left_.erase(left);
     return Answer::accepted();
   });

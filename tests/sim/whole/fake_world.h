@@ -71,6 +71,8 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   struct Pods {
     bool claims = false;                // else a pod's files end with it
     std::set<std::string> machines;     // that take new pods
+    std::map<std::string, std::string> zones = {};  // of the machines
+    bool local_volumes = false;         // a claim binds its pod to the first machine that it had
     std::set<std::string> unschedulable;  // revisions whose pods stay Pending
     std::set<std::string> refused;      // revisions whose pods are not made, as under a quota
     std::set<std::string> short_lived;  // revisions whose nodes answer and are then killed, again and again
@@ -84,10 +86,19 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   // A person scales a StatefulSet; 0 deletes it. Claims stay.
   void scale_by_hand(int shard, int size);
   void restart_by_hand(int shard);
+  const Instance& instance(InstanceId place) const { return places_.at(place).instance; }
+  void ask_for_replacement(InstanceId place, bool asks) { places_.at(place).instance.replacement_asked = asks; }
+  Answer start_successor(const RedisCluster& cluster, InstanceId place, InstanceId replaced,
+                         const CallContext& call) override;
+
+  // fake_machines.cc. A drain cordons the machine, and evicts its pods as their budgets allow.
+  void drain_machine(const std::string& machine);
+  // It is switched off, and nothing proves that: its pods stay.
+  void silence_machine(const std::string& machine);
   // It is switched off and marked out of service: its pods are gone, and their claims wait for it.
   void lose_machine(const std::string& machine);
-  const Instance& instance(InstanceId place) const { return places_.at(place).instance; }
-  Answer steer(const ObjectKey& cluster, int shard, const std::string& machine, const CallContext& call) override;
+  // Ends any of the three.
+  void restore_machine(const std::string& machine);
 
   // fake_volumes.cc: claims and hibernation.
   Answer replace_volume(const RedisCluster& cluster, InstanceId id, const Incarnation& incarnation,
@@ -95,6 +106,7 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   Answer hibernate(const ObjectKey& cluster, int shard, const CallContext& call) override;
   Answer wake(const ObjectKey& cluster, int shard, const CallContext& call) override;
   const std::map<InstanceId, StorageSpec>& claims() const { return claims_; }
+  std::set<InstanceId> foreign_claims;  // of an earlier cluster. A pod that mounts one breaks an invariant
 
   // fake_resize.cc: a pod's memory limit grows in place.
   Answer resize(const RedisCluster& cluster, InstanceId id, const Incarnation& incarnation, const CallContext& call) override;
@@ -212,7 +224,7 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
     bool down = false;
     Ending ending = Ending::kNone;
     int age = 0;                // steps since its process started
-    std::string bound_to;       // the machine that has its claim, after that was lost
+    InstanceId replaced;        // of a successor
     std::string made_as;        // the revision with which its pod was made
     uint64_t memory_limit = 0;  // of its pod
     std::optional<UnixMillis> resize_began;
@@ -239,6 +251,14 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   bool schedule(Place& place);
   std::string machine_for(InstanceId place) const;
   void end_pod(Place& place);
+  void evict_drained_pods();
+  bool is_on_silent_machine(const Place& place) const;
+  // Nothing is known of its present run.
+  bool is_hidden(InstanceId place) const;
+  void add_machines(World& world) const;
+  void add_place(const ObjectKey& cluster, InstanceId id, const std::string& revision);
+  void erase_claim(InstanceId place);
+  void check_release(InstanceId place);
   void add_places(const ObjectKey& cluster, int shard, int size, const std::string& revision);
   void add_volumes(World& world, const RedisCluster& cluster) const;
   Answer keep_claim_templates(const RedisCluster& cluster);
@@ -247,12 +267,14 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   bool fits_quota(const Place& place, uint64_t memory_limit) const;
   Resizing resizing_of(const Place& place, const RedisCluster& cluster) const;
   InstanceId place_of(const std::string& admin) const;
-  int size_of(int shard) const;
+  int size_of(int shard) const;  // without a successor
 
   SimNodes nodes_;
   std::map<InstanceId, Place> places_;
   std::vector<StorageInfo> left_;
-  std::map<int, std::string> steered_;
+  std::set<std::string> drained_;
+  std::map<std::string, UnixMillis> silent_since_;  // by machine
+  std::map<InstanceId, std::string> bound_to_;      // the only machine that can mount a claim
   std::map<InstanceId, StorageSpec> claims_;
   std::map<int, StorageSpec> claim_templates_;
   std::map<int, std::pair<int, std::string>> hibernated_;  // each shard's size and revision

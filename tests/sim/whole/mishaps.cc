@@ -187,6 +187,7 @@ void Mishaps::kill_operator(InstanceId /*victim*/) {
 
 void Mishaps::take_change_back(InstanceId /*victim*/) {
   cluster_.edit([this](RedisClusterSpec& spec) { spec = former_spec_; });
+  if (last_change_->revert != nullptr) last_change_->revert(cluster_);
 }
 
 // The quota has room for one larger pod. Clients fill the memory, and then a person deletes each primary's pod.

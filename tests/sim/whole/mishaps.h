@@ -6,6 +6,7 @@
 #include <span>
 #include <string_view>
 
+#include "tests/sim/whole/changes.h"
 #include "tests/sim/whole/key_checker.h"
 #include "tests/sim/whole/operated_cluster.h"
 
@@ -32,7 +33,11 @@ class Mishaps {
 
   // Some faults bring these states back.
   void take_snapshots();
-  void remember_spec() { former_spec_ = cluster_.spec(); }
+  // Before the change is applied.
+  void remember_change(const Change& change) {
+    former_spec_ = cluster_.spec();
+    last_change_ = &change;
+  }
   void strike(const Kind& kind, InstanceId victim);
   // The time until the last fault has ended.
   Millis time_left() const;
@@ -73,6 +78,7 @@ class Mishaps {
   sim::KeyedCluster& nodes_;
   std::map<InstanceId, sim::Volume> snapshots_;
   RedisClusterSpec former_spec_;
+  const Change* last_change_ = nullptr;
   Instant end_{};
   int harmless_strikes_ = 0;
 };

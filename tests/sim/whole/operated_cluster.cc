@@ -50,6 +50,14 @@ void OperatedCluster::reconcile() {
     if (condition.status == ConditionStatus::kTrue) shown_.insert(condition.type);
   }
   review_set_aside();
+  review_foreign_claims();
+}
+
+// A person deletes the claims that the status has named for a while.
+void OperatedCluster::review_foreign_claims() {
+  constexpr Millis kTimeToDelete{2000};
+  const Condition* named = world.resource().status.condition("ForeignVolume");
+  if (named != nullptr && world.now() - named->last_transition >= kTimeToDelete) world.foreign_claims.clear();
 }
 
 // A person recovers the keys for which a scale-in waits, and discards their files. The operator must not remove a node

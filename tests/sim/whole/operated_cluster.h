@@ -43,6 +43,7 @@ class OperatedCluster {
   void step();
   void reconcile();
   void review_set_aside();
+  void review_foreign_claims();
 
   WorldClock clock_{world};
   std::unique_ptr<Reconciler> reconciler_;

@@ -17,6 +17,7 @@ constexpr Millis kTimeToSettle = 60s;
 constexpr Millis kWritePeriod = 50ms;
 constexpr uint64_t kSeedsPerIdleRun = 10;
 constexpr uint64_t kSeedsPerRunWithMistakes = 3;
+constexpr uint64_t kSeedsPerRunWithLocalVolumes = 7;
 constexpr size_t kFirstKeys = 40;  // of each primary
 // The shard that a scale-in removes has the longest log, so a choice by offsets would be wrong.
 constexpr int kOverwrites = 4;
@@ -35,6 +36,8 @@ Setup random_setup(const RunOrder& order) {
   setup.acknowledges_replica = rng.below(2) == 0;
   setup.has_pods = rng.below(4) != 0;
   setup.is_released = rng.below(8) == 0 || order.is_released;
+  setup.has_local_volumes = setup.has_pods && order.seed % kSeedsPerRunWithLocalVolumes == 0;
+  if (setup.has_local_volumes) setup.machines = 4;
   return setup;
 }
 
@@ -108,7 +111,7 @@ class Run {
   void apply(const Change& change) {
     nodes_.trace_event("CHANGE", -1, -1, 0, 0, std::string(change.name));
     const std::optional<Instant> before = nodes_.last_fault();
-    mishaps_.remember_spec();
+    mishaps_.remember_change(change);
     change.apply(cluster_);
     if (nodes_.last_fault() != before) checker_.note_fault();
   }
@@ -140,7 +143,7 @@ class Run {
     for (uint64_t events = 2 + nodes_.rng.below(5); events > 0 && nodes_.ok(); --events) {
       if (change == nullptr || nodes_.rng.below(4) == 0) {
         do {
-          change = &any_of(all_changes(), nodes_.rng);
+          change = &any_of(setup_.has_local_volumes ? all_changes() : common_changes(), nodes_.rng);
         } while (change->leaves_one_node);
         if (nodes_.rng.below(2) == 0) mishaps_.take_snapshots();
         apply(*change);

@@ -2,6 +2,8 @@
 // invariants of key_checker.h it has these:
 //
 //   cluster_forms   the operator forms the cluster
+//   own_volumes     no pod mounts a claim of an earlier cluster
+//   successor_first a member is released only while its successor runs, and a silent one only with proof of its end
 //   settles         after the last fault the cluster becomes as its spec says
 //
 // Several faults together can take a majority of the voters, or each whole copy. Such a run may end in a wait for a

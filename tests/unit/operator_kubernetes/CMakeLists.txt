@@ -9,6 +9,7 @@ guccho_test(operator_kubernetes_jobs_test
 if(GUCCHO_WITH_GRPC)
   guccho_test(operator_kubernetes_backend_test
     SOURCES access_test.cc backend_test.cc claims_test.cc home_test.cc refusals_test.cc secrets_test.cc sets_test.cc
+      successors_test.cc
     DEPS guccho_operator_kubernetes)
   guccho_test(operator_kubernetes_copies_test
     SOURCES copies_test.cc

@@ -2,7 +2,6 @@
 #include <gtest/gtest.h>
 
 #include "operator/backend/kubernetes/rendering.h"
-#include "operator/backend/kubernetes/steering.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
@@ -30,25 +29,6 @@ TEST(HasAllOf, WhatTheServerAddedIsNoDifference) {
   EXPECT_FALSE(has_all_of(present, json::parse(R"({"spec": {"ports": [{"port": 2}]}})")));
   EXPECT_FALSE(has_all_of(present, json::parse(R"({"spec": {"ports": [{"port": 1}, {"port": 2}]}})")));
   EXPECT_FALSE(has_all_of(present, json::parse(R"({"spec": {"type": "ClusterIP"}})")));
-}
-
-TEST(Steering, JoinsEachOfTheUsersTermsAndLeavesNoTrace) {
-  const json own =
-      json::parse(R"({"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [
-      {"matchExpressions": [{"key": "disk", "operator": "Exists"}]},
-      {"matchFields": [{"key": "metadata.name", "operator": "NotIn", "values": ["m9"]}]}]}}})");
-  for (const json& affinity : {own, json{{"podAntiAffinity", {{"some", "rule"}}}}}) {
-    const json before = {{"metadata", {{"annotations", {{"a", "b"}}}}}, {"spec", {{"affinity", affinity}}}};
-    json pod = before;
-    steer_to(pod, "m1");
-    steer_to(pod, "m2");
-    const json& terms = pod.at("spec").at("affinity").at("nodeAffinity").front().at("nodeSelectorTerms");
-    EXPECT_EQ(terms.size(), affinity == own ? 2U : 1U);
-    for (const json& term : terms) EXPECT_EQ(term.at("matchFields").back().at("values"), json::array({"m2"}));
-    EXPECT_FALSE(pod.dump().contains("m1"));
-    steer_to(pod, "");
-    EXPECT_EQ(pod, before);
-  }
 }
 
 }  // namespace

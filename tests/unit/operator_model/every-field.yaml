@@ -77,6 +77,7 @@ spec:
     topologyKey: topology.kubernetes.io/zone
     required: true
     spread: false
+    replaceAfterSeconds: 300
   durability: {acknowledge: replica, linearizableReads: true}
   slotMoves: {bytesPerSecond: 50Mi, balanceBy: memory, maxParallel: 2}
   podDisruptionBudget:
@@ -162,6 +163,8 @@ status:
   rebalanced: '1'
   restarted: sunday
   extraReplicaInShard: 2
+  replacements: [{shard: 1, ordinal: 1, reason: Stranded}]
+  persistence: {mode: log, size: 8Gi, sizeIsChosen: true}
   volumes: {state: Replacing, size: 8Gi, storageClassName: fast}
   hibernation: {state: Waking, since: '2024-05-01T10:00:00.000Z'}
   podMove: {shard: 2, ordinal: 1, run: 4c1e/0, began: '2024-05-01T10:00:00.000Z', machines: 9f3a, excess: 1, over: true}
@@ -203,6 +206,7 @@ status:
       keys: 12
       lastWrite: a1:3:900:900:b2@100
       copySetAside: true
+      missedLoss: true
       lastLoss: 2024-05-01T10:10:30.123Z
       maxmemoryLowered: true
       silent: true

@@ -63,10 +63,8 @@ spec:
                 - rule: "!has(self.tls) || !has(self.nodeTLS) || self.nodeTLS == 'All' || self.tls.plaintext == 'Allow'"
                   message: the nodes use the clients' ports too, so tls.plaintext Refuse needs nodeTLS All
                   fieldPath: .nodeTLS
-                - rule: >-
-                    !has(self.hibernate) || !self.hibernate ||
-                    (self.persistence.mode != 'none' && has(self.persistence.storage.size))
-                  message: the keys would end with the pods. First set persistence.mode and persistence.storage.size
+                - rule: "!has(self.hibernate) || !self.hibernate || !has(self.persistence.mode) || self.persistence.mode != 'none'"
+                  message: the keys would end with the pods. First set persistence.mode to log or snapshot
                   fieldPath: .hibernate
               properties:
                 # Without a default: one would remove primaries when a manifest stops naming the field.
@@ -171,12 +169,12 @@ spec:
                     mode:
                       type: string
                       enum: [none, snapshot, log]
-                      default: none
                       description: >-
                         What a node keeps on its storage. none: a node that restarts gets its keys from a replica, and
                         a shard that loses all its nodes at once loses its keys. snapshot: a snapshot file, saved from
                         time to time and before an orderly end. log: the append-only file, which is synced before each
-                        reply unless an in-sync replica runs on another machine. A new cluster of `guccho up` gets log.
+                        reply unless an in-sync replica runs on another machine. Without the field, a new cluster gets
+                        log, and so does one that gets its first storage.size. Any other keeps the mode that it has.
                     storage:
                       description: The PVC of each node.
                       type: object
@@ -187,8 +185,9 @@ spec:
                           pattern: '^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$'
                           description: >-
                             Each node gets a PersistentVolumeClaim of this size. A larger size grows the PVCs, and a
-                            smaller one replaces them. Without it the files end with the pod. It cannot be removed once
-                            a node uses a PVC. Not used locally.
+                            smaller one replaces them. It cannot be removed once a node uses a PVC. Without it, a cluster
+                            that is new or whose mode changes from none gets three times limits.memory in whole Gi, or
+                            8Gi without a limit. Not used locally.
                         storageClassName:
                           type: string
                           maxLength: 253
@@ -618,9 +617,16 @@ spec:
                     spread:
                       type: boolean
                       description: >-
-                        true: the pods of all shards are spread over Nodes and zones, and the operator moves a
-                        replica's pod when that takes a majority of the voters off one Node. A change restarts the
+                        true: the pods of all shards are spread over Nodes and zones, and the operator replaces a pod
+                        when one Node has two copies of a shard, or a majority of the voters. A change restarts the
                         pods. Without it: status.spread, which is true for a new cluster.
+                    replaceAfterSeconds:
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      description: >-
+                        A pod gets a successor once its Node has not been Ready for this time, or once no Node has
+                        taken it with its volume for this time; 60 unless given. A change restarts no pod.
                 durability:
                   description: When a write counts as done. A change restarts no pod.
                   type: object
@@ -925,15 +931,34 @@ spec:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: This shard has one more replica while one of its nodes restarts, moves or gets a new volume.
+                  description: This shard has one more replica while its only node restarts.
+                replacements:
+                  type: array
+                  maxItems: 1000
+                  description: The pods that are being replaced. Each of their shards has one more pod meanwhile.
+                  items:
+                    type: object
+                    required: [shard, ordinal, reason]
+                    properties:
+                      shard: {type: integer, format: int32, minimum: 0}
+                      ordinal: {type: integer, format: int32, minimum: 0}
+                      reason: {type: string, enum: [Stranded, Asked, Drain, Volume, Placement]}
+                persistence:
+                  type: object
+                  description: The values in force, also where spec.persistence leaves them out.
+                  required: [mode]
+                  properties:
+                    mode: {type: string, enum: [none, snapshot, log], description: What the nodes keep on their storage.}
+                    size: {type: string, description: The size of each PVC. Absent without PVCs.}
+                    sizeIsChosen: {type: boolean, description: The operator has chosen the size. It grows with the memory limit.}
                 volumes:
                   type: object
                   description: Whether the PVCs have the size and the class of the spec.
                   properties:
                     state:
                       type: string
-                      enum: [Current, Unconfirmed, TooSmall, Replacing]
-                      description: With Unconfirmed and TooSmall, the condition StorageUnchanged says what to do.
+                      enum: [Current, Unconfirmed, TooSmall, Replacing, Foreign]
+                      description: With Unconfirmed, TooSmall and Foreign, the condition Stalled says what to do.
                     size: {type: string, description: The size that the spec asked for.}
                     storageClassName: {type: string, description: The class that the spec asked for.}
                 hibernation:
@@ -944,7 +969,7 @@ spec:
                     since: {type: string, format: date-time, description: When the state began.}
                 podMove:
                   type: object
-                  description: The last attempt to move a replica's pod to another Node.
+                  description: The last attempt to move a pod to another Node.
                   required: [shard, ordinal]
                   properties:
                     shard: {type: integer, format: int32, minimum: 0}
@@ -1079,7 +1104,8 @@ spec:
                       endNoticed: {type: string, format: date-time, description: When the operator first knew of that end.}
                       keys: {type: integer, format: int64, minimum: 0, description: When it last served slots.}
                       lastWrite: {type: string, description: The timeline and offset of the last write that it served or followed.}
-                      copySetAside: {type: boolean, description: "It has set keys aside, so a scale-in waits for it."}
+                      copySetAside: {type: boolean, description: "It has set keys aside, so its files stay."}
+                      missedLoss: {type: boolean, description: "Its shard has lost data since it last answered, so its files stay."}
                       lastLoss: {type: string, format: date-time, description: The time of the last loss that it told of.}
                       silent: {type: boolean, description: It did not answer. The other fields are the last known ones.}
                       maxmemoryLowered: {type: boolean, description: The operator has shrunk this cache for a rollout.}

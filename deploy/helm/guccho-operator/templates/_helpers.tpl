@@ -55,7 +55,7 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]
   verbs: [get, list, watch, create, patch, delete]
-# The operator creates pods and claims as a dry run, and really only while a shard gets its first volumes.
+# The operator creates pods and claims as a dry run, and really for a successor and while a shard gets its first volumes.
 - apiGroups: ['']
   resources: [pods]
   verbs: [get, list, watch, create, patch, delete]

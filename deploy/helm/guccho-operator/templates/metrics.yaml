@@ -52,7 +52,7 @@ spec:
       interval: {{ .interval }}
       relabelings:
         - {sourceLabels: [__meta_kubernetes_pod_label_guccho_io_cluster], targetLabel: {{ $clusterLabel }}}
-        - {sourceLabels: [__meta_kubernetes_pod_label_guccho_io_shard], targetLabel: shard}
+        - {sourceLabels: [__meta_kubernetes_pod_label_guccho_io_shard], regex: '([0-9]+).*', targetLabel: shard}
 {{- end }}
 {{- end }}
 {{- with .Values.metrics.prometheusRule }}

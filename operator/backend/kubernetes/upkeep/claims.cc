@@ -5,14 +5,14 @@
 
 #include <algorithm>
 
-#include "node/base/clock.h"
 #include "operator/backend/kubernetes/json_path.h"
 #include "operator/backend/kubernetes/metadata.h"
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/pods.h"
+#include "operator/backend/kubernetes/successors.h"
 #include "operator/backend/kubernetes/upkeep/revisions.h"
+#include "operator/backend/kubernetes/upkeep/unbound_claims.h"
 #include "operator/backend/kubernetes/volumes.h"
-#include "operator/model/print.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
@@ -26,14 +26,17 @@ std::optional<InstanceId> place_of_claim(const RedisCluster& cluster, std::strin
   return place_of_pod(cluster.key.name, name.substr(kClaimPrefix.size()));
 }
 
-// A claim that waits for a restore or for a chosen volume is unbound too, but stands for data.
-bool was_never_bound(const json& claim) {
-  const std::string& phase = string_at(claim, {"status", "phase"});
-  const auto lacks = [&](const char* field) { return member_at(claim, {"spec", field}).is_null(); };
-  return (phase.empty() || phase == "Pending") && string_at(claim, {"spec", "volumeName"}).empty() &&
-         lacks("dataSource") && lacks("dataSourceRef") && lacks("selector") &&
-         !member_at(claim, {"metadata", "annotations"}).contains("pv.kubernetes.io/bind-completed") &&
-         !member_at(claim, {"metadata", "labels"}).contains("velero.io/restore-name");
+// A cluster that starts takes the claims that its pods mount.
+bool is_left_to_others(const Upkeep& upkeep, const json& claim) {
+  if (!is_foreign_claim(upkeep.cluster, claim)) return false;
+  const auto place = place_of_claim(upkeep.cluster, object_name(claim));
+  const auto pod = place ? upkeep.objects.pods.find(*place) : upkeep.objects.pods.end();
+  return !is_starting(upkeep.cluster.status) || pod == upkeep.objects.pods.end() || !mounts_its_claim(*pod->second) ||
+         ownership_of(*pod->second, upkeep.cluster) != Ownership::kOurs;
+}
+
+bool is_bound_for_us(const Upkeep& upkeep, const json& claim) {
+  return !was_never_bound(claim) && (is_starting(upkeep.cluster.status) || !is_foreign_claim(upkeep.cluster, claim));
 }
 
 // True unless it is certain that no node of the shard has data.
@@ -52,7 +55,7 @@ bool may_have_data(const Upkeep& upkeep, int shard) {
 bool nodes_use_class_of_spec(const Upkeep& upkeep) {
   const std::string& wanted = upkeep.cluster.spec.persistence.storage.storage_class;
   return !wanted.empty() && std::ranges::any_of(upkeep.objects.claims, [&](const auto& claim) {
-    return !was_never_bound(*claim.second) && storage_in_claim(*claim.second).storage_class == wanted;
+    return is_bound_for_us(upkeep, *claim.second) && storage_in_claim(*claim.second).storage_class == wanted;
   });
 }
 
@@ -82,6 +85,14 @@ bool gives_storage_of_spec(const Upkeep& upkeep) {
           std::ranges::all_of(cluster.status.nodes, &std::string::empty, &NodeSummary::volume));
 }
 
+// Until a successor's claim has shown that, each pod that is made again gets the storage that it had.
+bool storage_of_spec_works(const Upkeep& upkeep) {
+  return upkeep.cluster.spec.persistence.storage.size.empty() ||
+         std::ranges::any_of(upkeep.objects.claims, [&](const auto& claim) {
+           return is_bound_for_us(upkeep, *claim.second) && !is_outdated_claim(upkeep.cluster, *claim.second);
+         });
+}
+
 int wanted_size_of(const RedisCluster& cluster, int shard) {
   return cluster.spec.shard_size() + (cluster.status.extra_replica == shard ? 1 : 0);
 }
@@ -103,7 +114,8 @@ void replace_wrong_set(Upkeep& upkeep, int shard, const json& set, const Storage
       !made.size.empty() && made.storage_class != wanted.storage_class && nodes_use_class_of_spec(upkeep);
   if (!may_have_data(upkeep, shard)) {
     upkeep.remove(kube::kStatefulSets, set, "Background");
-  } else if ((corrects_class || gives_storage_of_spec(upkeep)) && gets_its_size_back(upkeep, shard, set)) {
+  } else if ((corrects_class || (gives_storage_of_spec(upkeep) && storage_of_spec_works(upkeep))) &&
+             gets_its_size_back(upkeep, shard, set)) {
     if (!refusal_of_source(upkeep, upkeep.cluster)) upkeep.remove(kube::kStatefulSets, set, "Orphan");
   }
 }
@@ -155,6 +167,7 @@ void relabel_lost_claims(Upkeep& upkeep) {
 void keep_claim(Upkeep& upkeep, InstanceId place, const json& claim) {
   json wanted = {{"labels", labels_of(upkeep.cluster)}};
   wanted["labels"][kShardLabel] = std::to_string(place.shard);
+  wanted["annotations"][kOwnerAnnotation] = upkeep.cluster.uid;
   add_metadata(wanted, extra_metadata(upkeep.cluster, upkeep.cluster.spec.claim_metadata));
   for (const auto& [key, value] : kSparedByArgo.items()) {
     const bool has = member_at(claim, {"metadata", "annotations"}).contains(key);
@@ -171,34 +184,20 @@ void keep_claim(Upkeep& upkeep, InstanceId place, const json& claim) {
   if (!metadata.empty() && upkeep.patch(kube::kClaims, claim, {{"metadata", metadata}})) return;
   std::optional<json> change = ownership_patch(upkeep.cluster, claim);
   if (!change) change = growth_patch(upkeep.cluster, claim);
-  const Trouble refused{"StorageUnchanged", "ClaimRefused", ""};
+  const Trouble refused{"StorageUnchanged", has_chosen_size(upkeep.cluster) ? "CannotGrow" : "ClaimRefused", ""};
   if (change) upkeep.patch(kube::kClaims, claim, std::move(*change), &refused);
 }
 
 void name_deleted_claim(Upkeep& upkeep, InstanceId place, const json& claim) {
   const auto pod = upkeep.objects.pods.find(place);
   if (pod == upkeep.objects.pods.end() || !is_scheduled(*pod->second) || is_being_deleted(*pod->second)) return;
-  if (gives_storage_of_spec(upkeep)) return;  // the planner ends the pod
+  const Replacement* replacement = replacement_in(upkeep.cluster.status.replacements, place.shard);
+  if (replacement != nullptr && (replacement->place == place || is_successor(*pod->second)))
+    return;  // the planner ends the pod
   upkeep.trouble({"ClaimDeleted", "PodUsesIt",
                   fmt::format("claim {0} was deleted, and its files go when pod {1} ends. Once another pod of the "
                               "shard is in sync, or you have a backup: {2} delete pod {1}",
                               object_name(claim), object_name(*pod->second), kubectl_in(upkeep.cluster))});
-}
-
-// The scheduler says only that the claim is unbound. A volume that was made by hand needs no class, and binds at once.
-void name_missing_class(Upkeep& upkeep, const json& claim) {
-  const std::string name = storage_in_claim(claim).storage_class;
-  if (name.empty() || !was_never_bound(claim) || upkeep.stopped()) return;
-  if (std::ranges::count(upkeep.troubles(), "ClassNotFound", &Trouble::reason) != 0) return;
-  upkeep.again(Upkeep::Due::kLater);
-  const auto made = parse_time(string_at(claim, {"metadata", "creationTimestamp"}));
-  if (!made || wall_now() - *made < upkeep.parts.options.recheck) return;
-  const auto found = upkeep.parts.client.get(kube::kStorageClasses, {"", name}, upkeep.call);
-  if (found || found.error().kind != kube::Failure::kNotFound) return;
-  upkeep.trouble({"StorageUnchanged", "ClassNotFound",
-                  fmt::format("spec.persistence.storage.storageClassName: claim {} gets no volume, since there is no "
-                              "StorageClass {}",
-                              object_name(claim), name)});
 }
 
 }  // namespace
@@ -225,18 +224,18 @@ void keep_claims(Upkeep& upkeep) {
   for (const auto& [shard, set] : objects.sets) replace_wrong_set(upkeep, shard, *set, wanted);
   for (const auto& [name, claim] : objects.claims) {
     const auto place = place_of_claim(upkeep.cluster, name);
-    if (!place) continue;
+    if (!place || is_left_to_others(upkeep, *claim)) continue;
     if (is_being_deleted(*claim)) {
       name_deleted_claim(upkeep, *place, *claim);
     } else if (!replace_wrong_claim(upkeep, *place, *claim, wanted)) {
       upkeep.memory.claims[name] = object_uid(*claim);
       keep_claim(upkeep, *place, *claim);
-      if (objects.pods.contains(*place)) name_missing_class(upkeep, *claim);
     }
   }
   for (const auto& [place, pod] : objects.pods) {
     if (objects.sets.contains(place.shard)) replace_pod_without_claim(upkeep, *pod);
   }
+  name_unbound_claims(upkeep);
 }
 
 }  // namespace guccho::ops::kubernetes

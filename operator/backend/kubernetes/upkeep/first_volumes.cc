@@ -4,32 +4,20 @@
 #include <algorithm>
 
 #include "operator/backend/kubernetes/json_path.h"
-#include "operator/backend/kubernetes/naming.h"
+#include "operator/backend/kubernetes/successors.h"
 #include "operator/backend/kubernetes/volumes.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
 
-json pod_of_set(const json& set, InstanceId place, const std::string& name) {
-  json pod = template_of(set);
-  json& metadata = pod["metadata"];
-  metadata.update({{"name", name}, {"namespace", kube::key_of(set).namespace_name}});
-  metadata["labels"].update({{"statefulset.kubernetes.io/pod-name", name},
-                             {"apps.kubernetes.io/pod-index", std::to_string(place.ordinal)},
-                             {"controller-revision-hash", string_at(set, {"status", "updateRevision"})}});
-  metadata["ownerReferences"].push_back({{"apiVersion", kube::kStatefulSets.api_version()},
-                                         {"kind", kube::kStatefulSets.kind},
-                                         {"name", object_name(set)},
-                                         {"uid", object_uid(set)},
-                                         {"controller", true}});
-  pod["spec"].update({{"hostname", name}, {"subdomain", string_at(set, {"spec", "serviceName"})}});
-  pod["spec"]["volumes"].push_back({{"name", "data"}, {"persistentVolumeClaim", {{"claimName", claim_name_of(pod)}}}});
-  return pod;
-}
-
 // The claim comes first, and the pod in the next pass.
 void make_pod_with_claim(Upkeep& upkeep, const json& set, InstanceId place) {
-  json pod = pod_of_set(set, place, pod_name(upkeep.cluster.key.name, place));
+  json pod = pod_of_set(set, place, /*has_claim=*/true);
+  pod["metadata"]["ownerReferences"].push_back({{"apiVersion", kube::kStatefulSets.api_version()},
+                                                {"kind", kube::kStatefulSets.kind},
+                                                {"name", object_name(set)},
+                                                {"uid", object_uid(set)},
+                                                {"controller", true}});
   const Trouble refused{"PodNotCreated", "PodRefused", ""};
   if (const kube::Object claim = find_named(upkeep.objects.claims, claim_name_of(pod))) {
     if (!is_being_deleted(*claim)) upkeep.create(kube::kPods, std::move(pod), &refused);
@@ -57,7 +45,7 @@ void keep_pods_behind_claimless_ones(Upkeep& upkeep) {
       }
     }
     for (const auto& [place, pod] : objects.pods) {
-      if (is_blocked && place.shard == shard && place.ordinal >= replicas_of(*set))
+      if (is_blocked && place.shard == shard && place.ordinal >= replicas_of(*set) && !is_successor(*pod))
         upkeep.remove(kube::kPods, *pod, "", /*any_version=*/true);
     }
   }

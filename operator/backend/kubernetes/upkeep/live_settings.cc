@@ -7,6 +7,7 @@
 #include "operator/backend/kubernetes/json_path.h"
 #include "operator/backend/kubernetes/metadata.h"
 #include "operator/backend/kubernetes/naming.h"
+#include "operator/backend/kubernetes/persistence_record.h"
 #include "operator/backend/kubernetes/pods.h"
 #include "operator/backend/kubernetes/rendering.h"
 #include "operator/backend/kubernetes/settings_sources.h"
@@ -26,6 +27,8 @@ void keep_secret(Upkeep& upkeep, const std::string& name, json wanted) {
 json record_secret(const Upkeep& upkeep, const SettingsRecord& record) {
   json out = settings_secret(upkeep.cluster, record);
   out["stringData"][kHomeKey] = upkeep.memory.settings.home;
+  if (const auto& chosen = upkeep.cluster.status.persistence)
+    out["stringData"][kPersistenceKey] = persistence_text(*chosen);
   return out;
 }
 

@@ -10,6 +10,7 @@
 #include "operator/backend/kubernetes/metadata.h"
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/pods.h"
+#include "operator/backend/kubernetes/successors.h"
 #include "operator/backend/kubernetes/template_check.h"
 #include "operator/backend/kubernetes/volumes.h"
 #include "operator/model/print.h"
@@ -50,6 +51,7 @@ bool is_of_edited_template(const json& pod, const json& set) {
 
 void keep_pod(Upkeep& upkeep, int shard, const json& pod, const json& set, const ExtraMetadata& extra) {
   const RedisCluster& cluster = upkeep.cluster;
+  if (is_successor(pod)) return;
   if (!belongs_to_set(pod, set, cluster)) {
     if (is_being_deleted(pod) || names_cluster_as_owner(pod, cluster)) return;  // it goes with an earlier StatefulSet
     return upkeep.trouble({"NameTaken", "NotOurs",

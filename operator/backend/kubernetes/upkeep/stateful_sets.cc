@@ -10,7 +10,7 @@
 #include "operator/backend/kubernetes/pods.h"
 #include "operator/backend/kubernetes/rendering.h"
 #include "operator/backend/kubernetes/resizing.h"
-#include "operator/backend/kubernetes/steering.h"
+#include "operator/backend/kubernetes/successors.h"
 #include "operator/backend/kubernetes/upkeep/claims.h"
 #include "operator/backend/kubernetes/upkeep/revisions.h"
 #include "operator/backend/kubernetes/volumes.h"
@@ -52,7 +52,6 @@ json changed_set(const json& present, const json& wanted) {
   for (const char* field : {"persistentVolumeClaimRetentionPolicy", "ordinals", "minReadySeconds"}) spec.erase(field);
   const json& restarted = member_at(template_of(present), {"metadata", "annotations", kRestartedAtAnnotation});
   if (!restarted.is_null()) spec["template"]["metadata"]["annotations"][kRestartedAtAnnotation] = restarted;
-  steer_to(spec["template"], string_at(template_of(present), {"metadata", "annotations", kSteerAnnotation}));
   return out;
 }
 
@@ -98,7 +97,7 @@ void keep_set(Upkeep& upkeep, int shard, const json& set) {
 void make_set_for_pods(Upkeep& upkeep, int shard) {
   int size = 0;
   for (const auto& [place, pod] : upkeep.objects.pods) {
-    if (place.shard != shard || is_being_deleted(*pod)) continue;
+    if (place.shard != shard || is_being_deleted(*pod) || is_successor(*pod)) continue;
     if (!member_at(*pod, {"metadata", "ownerReferences"}).empty()) return;
     size = place.ordinal + 1;
   }

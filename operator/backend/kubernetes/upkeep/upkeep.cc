@@ -8,6 +8,7 @@
 #include "operator/backend/kubernetes/metadata.h"
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/rendering.h"
+#include "operator/backend/kubernetes/successors.h"
 #include "operator/backend/kubernetes/upkeep/access.h"
 #include "operator/backend/kubernetes/upkeep/claims.h"
 #include "operator/backend/kubernetes/upkeep/credentials.h"
@@ -16,6 +17,7 @@
 #include "operator/backend/kubernetes/upkeep/revisions.h"
 #include "operator/backend/kubernetes/upkeep/shard_pods.h"
 #include "operator/backend/kubernetes/upkeep/stateful_sets.h"
+#include "operator/backend/kubernetes/upkeep/successor_pods.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
@@ -88,6 +90,7 @@ void Upkeep::run() {
   keep_budgets();
   keep_claims(*this);
   keep_pods(*this);
+  keep_successors(*this);
   keep_pods_behind_claimless_ones(*this);
   keep_listeners(*this);
   keep_users(*this);
@@ -272,7 +275,11 @@ void Upkeep::keep_budgets() {
     if (!cluster.spec.disruption_budget) break;
     wanted.insert(object_name(*set));
     if (const auto present = find(kube::kDisruptionBudgets, objects.budgets, object_name(*set))) {
-      keep(kube::kDisruptionBudgets, *present, disruption_budget(cluster, shard, replicas_of(*set)));
+      const auto next = objects.pods.find({shard, replicas_of(*set)});
+      const bool has_successor =
+          next != objects.pods.end() && is_successor(*next->second) && !is_being_deleted(*next->second);
+      keep(kube::kDisruptionBudgets, *present,
+           disruption_budget(cluster, shard, replicas_of(*set) + (has_successor ? 1 : 0)));
     }
   }
   for (const auto& [name, budget] : objects.budgets) {
