@@ -4,8 +4,10 @@
 #include <fmt/format.h>
 
 #include <csignal>
+#include <optional>
 #include <thread>
 
+#include "node/base/encoding.h"
 #include "operator/app/run.h"
 #include "operator/backend/kubernetes/json_path.h"
 #include "operator/backend/kubernetes/transfers/jobs.h"
@@ -19,6 +21,9 @@ using kubernetes::string_at;
 using nlohmann::json;
 
 constexpr Millis kPodStartTime = std::chrono::minutes(3);
+// The kubelet reports a missing Secret and a cache that is not filled yet by the same reason. It tries again every 10 to
+// 15 s, so only a reason that has outlasted several attempts is final.
+constexpr Millis kConfigErrorTime = std::chrono::seconds(45);
 constexpr Millis kPodPollPeriod{500};
 
 volatile std::sig_atomic_t job_is_interrupted = 0;
@@ -55,16 +60,29 @@ std::unexpected<Error> explain_no_start(const Kubectl& kubectl, const std::strin
 
 // Returns the name of the pod.
 Result<std::string> wait_for_program(const Kubectl& kubectl, const std::string& job) {
-  const auto end = std::chrono::steady_clock::now() + kPodStartTime;
+  using Clock = std::chrono::steady_clock;
+  const auto end = Clock::now() + kPodStartTime;
+  std::optional<Clock::time_point> config_error_since;
+  std::string shown;
   for (; job_is_interrupted == 0; std::this_thread::sleep_for(kPodPollPeriod)) {
     const Result<json> pods = kubectl.object_of({"get", "pods", "--selector=job-name=" + job});
     if (!pods) return std::unexpected(pods.error());
-    const bool is_late = std::chrono::steady_clock::now() > end;
+    const bool is_late = Clock::now() > end;
     for (const json& pod : member_at(*pods, {"items"})) {
       const json state = state_of_program(pod);
       if (state.contains("running") || state.contains("terminated")) return object_name(pod);
-      if (string_at(state, {"waiting", "reason"}) == "CreateContainerConfigError")
-        return fail(fmt::format("{} cannot start: {}", object_name(pod), string_at(state, {"waiting", "message"})));
+      const std::string message = printable(string_at(state, {"waiting", "message"}));
+      if (!message.empty() && message != shown) {
+        fmt::print(stderr, "{} has not started yet: {}\n", object_name(pod), message);
+        shown = message;
+      }
+      if (string_at(state, {"waiting", "reason"}) != "CreateContainerConfigError") {
+        config_error_since.reset();
+      } else if (!config_error_since) {
+        config_error_since = Clock::now();
+      } else if (Clock::now() - *config_error_since > kConfigErrorTime) {
+        return fail(fmt::format("{} cannot start: {}", object_name(pod), message));
+      }
       if (is_late || string_at(pod, {"status", "phase"}) == "Failed")
         return explain_no_start(kubectl, object_name(pod));
     }

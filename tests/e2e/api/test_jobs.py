@@ -21,6 +21,10 @@ FAILED = {"terminated": {"exitCode": 1, "message": '{"error": "Connection refuse
 SILENT_SUCCESS = {"terminated": {"exitCode": 0}}
 
 
+def config_error(message: str) -> Object:
+    return {"waiting": {"reason": "CreateContainerConfigError", "message": message}}
+
+
 def soon(condition: Callable[[], Any], what: str) -> Any:
     return until(condition, WAIT_SECONDS, what, 0.1)
 
@@ -247,3 +251,18 @@ class Jobs(unittest.TestCase):
         process, name = self.plugin("restore", "shop", "--db=0", "--overwrite")
         process.send_signal(signal.SIGINT)
         self.assertEqual((process.wait(WAIT_SECONDS), self.has_job(name)), (1, False))
+
+    def test_the_plugin_gives_up_only_on_an_error_that_lasts(self) -> None:
+        lasting, name = self.plugin("restore", "shop", "--match=a")
+        self.add_pod(self.job(name), config_error('secret "login" not found'), RUNS)
+
+        passing, other = self.plugin("restore", "shop", "--match=b")
+        self.add_pod(self.job(other), config_error("failed to sync secret cache: timed out waiting for the condition"), RUNS)
+        assert passing.stdout is not None
+        self.assertIn("has not started yet: failed to sync secret cache", passing.stdout.readline())
+        self.world.call("PATCH", f"{CORE}/pods/{other}/status",
+                        {"status": {"containerStatuses": [{"name": "guccho", "state": SILENT_SUCCESS}]}})
+        self.assertEqual(passing.wait(WAIT_SECONDS), 0)
+
+        self.assertEqual((lasting.wait(90), self.has_job(name)), (1, False))
+        self.assertIn('cannot start: secret "login" not found', lasting.communicate()[0])

@@ -3,6 +3,8 @@
 
 #include <gmock/gmock.h>
 
+#include "operator/model/print.h"
+
 namespace guccho::ops::kubernetes {
 namespace {
 
@@ -34,6 +36,15 @@ TEST_F(Jobs, ABackupRunsTheNodesImageAndNamesTheLastLoss) {
   EXPECT_THAT(flags_of(backup()),
               IsSupersetOf({"--cluster-id=u", "--loss=1970-01-01T000000.000Z", "--wait-for-connection"}));
   EXPECT_TRUE(misses_last_loss(before, backup()));
+}
+
+TEST_F(Jobs, AReasonToWaitIsAProblemOnlyWhenItHasLasted) {
+  const UnixMillis made = parse_time("2026-01-01T00:00:00Z").value();
+  const json job = {{"metadata", {{"uid", "j"}, {"creationTimestamp", time_text(made)}}}};
+  const json waiting = json::parse(R"({"metadata": {"ownerReferences": [{"uid": "j"}]}, "status": {"containerStatuses": [
+      {"name": "guccho", "state": {"waiting": {"reason": "CreateContainerConfigError", "message": "no cache"}}}]}})");
+  EXPECT_EQ(outcome_of_job(job, {&waiting}, made + std::chrono::seconds(20)).problem, "");
+  EXPECT_EQ(outcome_of_job(job, {&waiting}, made + std::chrono::seconds(61)).problem, "no cache");
 }
 
 TEST_F(Jobs, TheProvenSettingsGiveTheSameJobAsBeforeAChange) {

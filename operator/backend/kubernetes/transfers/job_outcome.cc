@@ -12,7 +12,7 @@ namespace guccho::ops::kubernetes {
 namespace {
 
 constexpr size_t kLongestProblem = 1000;
-// Until then, a pod that has not started is no problem.
+// Until then, a pod that has not started is no problem. That holds whatever the kubelet says, since it tries again.
 constexpr Millis kStartPatience{60'000};
 
 json object_in(std::string_view text) {
@@ -57,7 +57,7 @@ bool is_kept_by_sidecar(const json& pod) {
          std::any_of(statuses.begin(), statuses.end(), runs);
 }
 
-void read_container(const json& pod, const json& status, UnixMillis now, JobOutcome& out) {
+void read_container(const json& pod, const json& status, bool is_overdue, UnixMillis now, JobOutcome& out) {
   if (string_at(status, {"name"}) != kJobContainer) return;
   const json& ended = member_at(status, {"state", "terminated"});
   const json told = object_in(string_at(ended, {"message"}));
@@ -70,7 +70,7 @@ void read_container(const json& pod, const json& status, UnixMillis now, JobOutc
     const Millis needed = time_to_pass(member_at(status, {"lastState", "terminated"}));
     if (is_older_than(status, {"state", "running", "startedAt"}, needed, now)) problem = out.problem = "";
   }
-  if (problem.empty()) problem = string_at(status, {"state", "waiting", "message"});
+  if (problem.empty() && is_overdue) problem = string_at(status, {"state", "waiting", "message"});
   if (!problem.empty()) out.problem = problem;
 }
 
@@ -85,8 +85,10 @@ JobOutcome outcome_of_job(const json& job, const std::vector<const json*>& pods,
   });
   std::ranges::stable_sort(own, {}, [](const json* pod) { return string_at(*pod, {"metadata", "creationTimestamp"}); });
   out.has_pods = !own.empty();
+  const bool is_overdue = is_older_than(job, {"metadata", "creationTimestamp"}, kStartPatience, now);
   for (const json* pod : own) {
-    for (const json& status : member_at(*pod, {"status", "containerStatuses"})) read_container(*pod, status, now, out);
+    for (const json& status : member_at(*pod, {"status", "containerStatuses"}))
+      read_container(*pod, status, is_overdue, now, out);
     if (!string_at(*pod, {"status", "message"}).empty()) out.problem = string_at(*pod, {"status", "message"});
   }
   const json* failed = true_condition(job, "Failed");
@@ -97,8 +99,7 @@ JobOutcome outcome_of_job(const json& job, const std::vector<const json*>& pods,
   if (failed != nullptr) {
     out.phase = JobOutcome::Phase::kFailed;
     if (out.problem.empty()) out.problem = string_at(*failed, {"message"});
-  } else if (out.problem.empty() && out.running_pod.empty() &&
-             is_older_than(job, {"metadata", "creationTimestamp"}, kStartPatience, now)) {
+  } else if (out.problem.empty() && out.running_pod.empty() && is_overdue) {
     out.problem = fmt::format("its pod does not run: see `kubectl describe job {}` and its pod", object_name(job));
   }
   out.problem = printable(out.problem.substr(0, kLongestProblem));
