@@ -34,6 +34,24 @@ Result<json> fetch_store(const Kubectl& kubectl, const RedisCluster& cluster, st
   return kubectl.object_of({"get", "redisbackupstores.guccho.io/" + name});
 }
 
+// Returns an error if spec.hibernate has stopped the nodes, or is about to. A hibernation that is blocked stops none.
+Status check_not_hibernating(const RedisCluster& cluster) {
+  const bool is_judged = cluster.status.observed_generation == cluster.generation;
+  if (!cluster.spec.hibernate || (is_judged && !cluster.status.hibernation)) return {};
+  return fail(fmt::format(R"({0} hibernates, and this command needs its nodes. Wake it first: )"
+                          R"(kubectl -n {1} patch rdc/{0} --type merge --patch '{{"spec": {{"hibernate": false}}}}')",
+                          cluster.key.name, cluster.key.namespace_name));
+}
+
+// A RedisBackup waits for the end of a wake-up, but a Job would find no node.
+Status check_awake(const RedisCluster& cluster) {
+  if (Status checked = check_not_hibernating(cluster); !checked) return checked;
+  const Condition* ready = cluster.status.condition("Ready");
+  if (!cluster.status.hibernation || (ready != nullptr && ready->status == ConditionStatus::kTrue)) return {};
+  return fail(fmt::format("{0} is waking up. Wait for it first: kubectl -n {1} wait --for=condition=Ready rdc/{0}",
+                          cluster.key.name, cluster.key.namespace_name));
+}
+
 Result<json> wait_for_backup(const Kubectl& kubectl, const std::string& name) {
   const auto latest_start = std::chrono::steady_clock::now() + kBackupStartTime;
   for (std::string shown;; std::this_thread::sleep_for(Millis(1000))) {
@@ -126,9 +144,13 @@ int rewind_cluster(const Kubectl& kubectl, const RedisCluster& cluster, const js
 int run_with_store(const Kubectl& kubectl, const RedisCluster& cluster, const Plugin& command) {
   const Result<ObjectKey> origin = origin_of_backups(cluster, command.from_cluster);
   if (!origin) return complain(origin.error().text, kBadUsage);
+  const bool is_about_store = command.verb == Plugin::Verb::kBackup;
+  if (command.store_verb.empty()) {
+    const Status has_nodes = is_about_store ? check_not_hibernating(cluster) : check_awake(cluster);
+    if (!has_nodes) return complain(has_nodes.error().text);
+  }
   const Result<json> store = fetch_store(kubectl, cluster, command.store);
   if (!store) return complain(store.error().text);
-  const bool is_about_store = command.verb == Plugin::Verb::kBackup;
   if (is_about_store && command.store_verb.empty()) return order_backup(kubectl, cluster, *store);
   const Result<kubernetes::JobOptions> options = options_of_jobs(kubectl, cluster);
   if (!options) return complain(options.error().text);
@@ -142,6 +164,7 @@ int run_with_store(const Kubectl& kubectl, const RedisCluster& cluster, const Pl
 }
 
 int run_recovery(const Kubectl& kubectl, const RedisCluster& cluster, const Plugin& command) {
+  if (const Status awake = check_awake(cluster); !awake) return complain(awake.error().text);
   const Result<kubernetes::JobOptions> options = options_of_jobs(kubectl, cluster);
   if (!options) return complain(options.error().text);
   return attend_job(kubectl, kubernetes::recovery_job(cluster, command.job_flags, *options));

@@ -117,12 +117,16 @@ class Jobs(unittest.TestCase):
         soon(lambda: "deletionTimestamp" in self.job(name)["metadata"], f"{name} is deleted")
         self.world.call("PATCH", f"{JOBS}/{name}", {"metadata": {"finalizers": None}})
 
-    def plugin(self, *words: str) -> tuple[subprocess.Popen[str], str]:
-        """Starts `kubectl guccho`, and also returns the name of the object that it waits for."""
+    def start_plugin(self, *words: str) -> subprocess.Popen[str]:
         environment = os.environ | {"KUBECONFIG": str(self.world.server.kubeconfig), "PATH": str(programs.folder())}
-        process = self.enterContext(subprocess.Popen([f"{BINARIES}/kubectl-guccho", *words, "--store=disk"], env=environment,
+        process = self.enterContext(subprocess.Popen([f"{BINARIES}/kubectl-guccho", *words], env=environment,
                                                      stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True))
         self.addCleanup(process.kill)
+        return process
+
+    def plugin(self, *words: str) -> tuple[subprocess.Popen[str], str]:
+        """Starts `kubectl guccho`, and also returns the name of the object that it waits for."""
+        process = self.start_plugin(*words, "--store=disk")
         assert process.stdout is not None
         self.assertRegex(line := process.stdout.readline(), "^waiting for ")
         return process, line.split()[-1]
@@ -266,3 +270,18 @@ class Jobs(unittest.TestCase):
 
         self.assertEqual((lasting.wait(90), self.has_job(name)), (1, False))
         self.assertIn('cannot start: secret "login" not found', lasting.communicate()[0])
+
+    def test_the_plugin_starts_no_job_for_nodes_that_hibernate(self) -> None:
+        self.world.add_cluster("asleep", primaries=1, hibernate=True, backup={"storeName": "disk"},
+                               persistence={"mode": "log", "storage": {"size": "1Gi"}})
+        soon(lambda: self.world.status("asleep").get("phase") == "Hibernated", "it hibernates")
+        for words in (["recover"], ["backup"], ["restore", "--match=a"], ["rewind", "--at=2026-01-01T00:00:00Z"]):
+            process = self.start_plugin(words[0], "asleep", *words[1:])
+            self.assertIn("Wake it first: kubectl -n default patch rdc/asleep", process.communicate(timeout=WAIT_SECONDS)[0])
+            self.assertEqual(process.returncode, 1)
+        listing, _ = self.plugin("backup", "asleep", "--list")
+        listing.send_signal(signal.SIGINT)
+        listing.wait(WAIT_SECONDS)
+
+        self.world.call("PATCH", f"{CLUSTERS}/asleep", {"spec": {"hibernate": False}})
+        self.assertIn("asleep is waking up", self.start_plugin("recover", "asleep").communicate(timeout=WAIT_SECONDS)[0])
