@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "operator/model/print.h"
+#include "operator/settings/short_name.h"
 #include "operator/settings/step.h"
 
 namespace guccho::ops {
@@ -17,6 +18,10 @@ constexpr const char* kEndOfTlsTimer = "end-of-tls";
 constexpr const char* kGivenAuthorityTimers = "given-authority";
 constexpr const char* kStoredAuthorityTimer = "given-authority/stored";
 constexpr const char* kShownAuthorityTimer = "given-authority/shown";
+// The same for a certificate that drops the short name, until applications have had time to read the full one.
+constexpr const char* kShortNameTimers = "short-name";
+constexpr const char* kShortNameEndsTimer = "short-name/stored";
+constexpr const char* kShownFullNameTimer = "short-name/shown";
 // A certificate with so little time left holds no new one back.
 constexpr Millis kLastMinutes = std::chrono::minutes(5);
 
@@ -104,14 +109,30 @@ bool waits_for_applications(SettingsStep& step, const TlsSource& source) {
   return !step.sources.password.shown || !step.has_waited(kShownAuthorityTimer, step.grace);
 }
 
-Trouble pending_certificate(const SettingsStep& step, const TlsSource& source) {
-  const auto shown = step.next.timers.find(kShownAuthorityTimer);
+// Applications see the full name for the grace time before the nodes load a certificate that drops the short one.
+bool waits_for_full_name(SettingsStep& step, const TlsSource& source) {
+  const std::string& present = step.stored.live.clients.certificate;
+  const Names short_name = {step.situation.cluster.key.name};
+  if (!step.stored.publishes_tls || ends_within(present, 0, step.situation.now + kLastMinutes) ||
+      !missing_names(present, short_name).empty() || missing_names(source.pair.certificate, short_name).empty()) {
+    step.drop_timers(kShortNameTimers);
+    return false;
+  }
+  if (step.next.timers.try_emplace(kShortNameEndsTimer, step.situation.now).second) return true;
+  if (!step.sources.password.shown && !step.next.timers.contains(kShownFullNameTimer)) return true;
+  // The timer stays when it has run out, since a new CA may hold the certificate back for longer.
+  const UnixMillis shown = step.next.timers.try_emplace(kShownFullNameTimer, step.situation.now).first->second;
+  return step.situation.now - shown < step.grace;
+}
+
+Trouble pending_certificate(const SettingsStep& step, const TlsSource& source, const char* timer, const char* reason,
+                            const std::string& why) {
+  const auto shown = step.next.timers.find(timer);
   const std::string when =
       shown == step.next.timers.end() ? "after the grace time" : "at " + time_text(shown->second + step.grace);
-  return {"CertificatePending", "NewAuthority",
-          fmt::format("spec.tls: {}: the certificate has a new CA, which applications must learn from their ca.crt "
-                      "first. The nodes load it {}; spec.rotationGraceSeconds sets that time",
-                      source.origin, when)};
+  return {"CertificatePending", reason,
+          fmt::format("spec.tls: {}: the certificate {}. The nodes load it {}; spec.rotationGraceSeconds sets that time",
+                      source.origin, why, when)};
 }
 
 // False: the source is refused, and nothing of it may be used.
@@ -121,11 +142,22 @@ bool take_given_certificate(SettingsStep& step, const TlsSource& source) {
     step.trouble(std::move(*flaw));
     return false;
   }
+  // Both waits run side by side.
+  const bool drops_short_name = waits_for_full_name(step, source);
   if (waits_for_applications(step, source)) {
-    step.trouble(pending_certificate(step, source));
+    step.trouble(pending_certificate(step, source, kShownAuthorityTimer, "NewAuthority",
+                                     "has a new CA, which applications must learn from their ca.crt first"));
     return true;
   }
   step.drop_timers(kGivenAuthorityTimers);
+  if (drops_short_name) {
+    step.trouble(pending_certificate(
+        step, source, kShownFullNameTimer, "ShortNameDropped",
+        fmt::format("lacks the name {}, so applications must read the full name from their Secret first",
+                    step.situation.cluster.key.name)));
+    return true;
+  }
+  step.drop_timers(kShortNameTimers);
   step.next.live.clients.certificate = source.pair.certificate;
   step.next.live.clients.key = source.pair.key;
   step.next.client_authority = step.next.next_client_authority = {};
@@ -172,7 +204,7 @@ void advance_authorities(SettingsStep& step, const TlsSource& source) {
     if (!own->key.empty()) of_server.push_back(own->certificate);
   }
   const bool superseded = step.situation.agreed && next.next_client_authority.key.empty() &&
-                          !next.timers.contains(kStoredAuthorityTimer) &&
+                          !next.timers.contains(kStoredAuthorityTimer) && !next.timers.contains(kShortNameEndsTimer) &&
                           next.live.clients.certificate == step.stored.live.clients.certificate;
   step.overlap("server-authority", next.published_authorities, of_server, superseded, step.grace);
 }
@@ -197,6 +229,7 @@ Status take_source(SettingsStep& step, const TlsSource& source) {
   }
   if (step.spec.tls->is_issued()) {
     step.drop_timers(kGivenAuthorityTimers);
+    step.drop_timers(kShortNameTimers);
     if (Status rotated = rotate_client_authority(step); !rotated) return rotated;
   } else if (!take_given_certificate(step, source)) {
     return renew_issued_certificate(step);
@@ -220,10 +253,18 @@ void end_tls(SettingsStep& step) {
   next.client_authority = next.next_client_authority = {};
   next.published_authorities.clear();
   next.timers.erase(kNewAuthorityTimer);
-  for (const char* list : {"client-authority", "server-authority", kGivenAuthorityTimers}) step.drop_timers(list);
+  for (const char* list : {"client-authority", "server-authority", kGivenAuthorityTimers, kShortNameTimers})
+    step.drop_timers(list);
 }
 
 }  // namespace
+
+bool allows_short_name(const SettingsRecord& record, const std::string& name) {
+  if (record.timers.contains(kShortNameEndsTimer)) return false;
+  const std::string& certificate = record.live.clients.certificate;
+  // The operator adds each name that its own certificate lacks.
+  return certificate.empty() || !record.client_authority.key.empty() || missing_names(certificate, {name}).empty();
+}
 
 Status renew_issued_certificate(SettingsStep& step) {
   const KeyPair& authority = step.next.client_authority;

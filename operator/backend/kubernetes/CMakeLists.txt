@@ -3,7 +3,7 @@ find_package(nlohmann_json REQUIRED)
 guccho_library(guccho_kubernetes_objects COLD
   SOURCES access_objects.cc encoding.cc merge.cc naming.cc observation.cc pods.cc rendering.cc resizing.cc successors.cc volumes.cc
     metadata.cc transfers/backup_rules.cc transfers/job_outcome.cc transfers/job_pod.cc transfers/jobs.cc
-    transfers/archive_rules.cc
+    login_addresses.cc transfers/archive_rules.cc
   DEPS guccho_operator_model guccho_operator_settings absl::strings nlohmann_json::nlohmann_json)
 if(GUCCHO_WITH_GRPC)
   guccho_library(guccho_operator_kubernetes COLD

@@ -6,6 +6,7 @@
 
 #include "operator/backend/kubernetes/encoding.h"
 #include "operator/backend/kubernetes/json_path.h"
+#include "operator/backend/kubernetes/login_addresses.h"
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/pods.h"
 #include "operator/backend/kubernetes/rendering.h"
@@ -69,15 +70,16 @@ Result<SettingsRecord> record_in(const json& secret) {
   return parse_record(value_in(secret, kSettingsFile).value_or(""), value_in(secret, kMemoryKey).value_or(""));
 }
 
-json published_secret(const RedisCluster& cluster, const SettingsRecord& record) {
-  return secret(cluster, applications_secret(cluster), login_data(cluster, record, kDefaultLogin));
+json published_secret(const RedisCluster& cluster, const SettingsRecord& record, const json* present) {
+  json out = secret(cluster, applications_secret(cluster), login_data(cluster, record, kDefaultLogin));
+  return with_addresses(std::move(out), cluster, &record, present);
 }
 
-json user_secret(const RedisCluster& cluster, const SettingsRecord& record, const RedisUser& user) {
+json user_secret(const RedisCluster& cluster, const SettingsRecord& record, const RedisUser& user, const json* present) {
   json out = secret(cluster, user_secret_name(cluster.key.name, user.name), login_data(cluster, record, user.login()));
   out["metadata"]["labels"][kUserLabel] = user.name;
   out["metadata"]["ownerReferences"][0].update({{"kind", kUserKind}, {"name", user.name}, {"uid", user.uid}});
-  return out;
+  return with_addresses(std::move(out), cluster, &record, present);
 }
 
 bool is_secret_of(const json& secret, const RedisCluster& cluster, const RedisUser& user) {

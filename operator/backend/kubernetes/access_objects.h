@@ -15,10 +15,10 @@ using nlohmann::json;
 json settings_secret(const RedisCluster& cluster, const SettingsRecord& record);
 Result<SettingsRecord> record_in(const json& secret);
 
-// NAME-app, with the published parts of the record.
-json published_secret(const RedisCluster& cluster, const SettingsRecord& record);
+// NAME-app, with the published parts of the record. `present` is the stored Secret, or null.
+json published_secret(const RedisCluster& cluster, const SettingsRecord& record, const json* present);
 // The same for a RedisUser whose password is published. The RedisUser owns it.
-json user_secret(const RedisCluster& cluster, const SettingsRecord& record, const RedisUser& user);
+json user_secret(const RedisCluster& cluster, const SettingsRecord& record, const RedisUser& user, const json* present);
 // Whether that Secret belongs to this RedisUser, or is left from one of its name and has no owner.
 bool is_secret_of(const json& secret, const RedisCluster& cluster, const RedisUser& user);
 

@@ -107,7 +107,7 @@ class SourceReader {
     const kube::Object app = find_named(objects_.secrets, applications_secret(cluster_));
     if (app) out_.shown_authorities = value_in(*app, "ca.crt").value_or("");
     if (stored_ != nullptr && has_published_secret(cluster_, objects_, *stored_)) {
-      source.shown = shows(app, published_secret(cluster_, *stored_));
+      source.shown = shows(app, published_secret(cluster_, *stored_, app.get()));
     }
     if (cluster_.spec.auth.secret_name.empty()) {
       source.kind = wants_no_password(cluster_.spec) ? PasswordSource::Kind::kGiven : PasswordSource::Kind::kGenerated;
@@ -197,7 +197,7 @@ class SourceReader {
       out.password.kind = PasswordSource::Kind::kGenerated;
       if (secret) out.password.former = value_in(*secret, "password").value_or("");
       out.password.shown = stored_ != nullptr && stored_->has_login_of(out.user) &&
-                           shows(secret, user_secret(cluster_, *stored_, out.user));
+                           shows(secret, user_secret(cluster_, *stored_, out.user, secret.get()));
     }
     return out;
   }

@@ -85,6 +85,7 @@ class Clones(ClusterCase):
                               for pod in self.kubectl.items("pods", "--namespace", self.copy)),
                   120, "the restored pods run, and no operator looks after them")
             self.expect_only_own_addresses(self.copy)
+            self.assertRegex(self.copied_secret("shop-app", "uri"), "@shop:6380$", "it leads to the original")
             self.restore("rdc")
             until(lambda: self.copied("rdc", "shop")["status"]["phase"] == "Ready", 180, "the copy is Ready")
             self.assertEqual(self.ask(self.copy, "shop-1-1", "-p", "6380", "mget", "a", "b", "c").split(), ["1", "2", "3"])
@@ -98,6 +99,7 @@ class Clones(ClusterCase):
         for namespace in (self.namespace, self.copy):
             self.expect_only_own_addresses(namespace)
         self.assertEqual(self.copied_secret("shop-app", "password"), self.password())
-        self.assertEqual(self.copied_secret("shop-app", "host"), f"shop.{self.copy}.svc")
+        self.assertEqual([self.copied_secret("shop-app", key) for key in ("host", "full-host")],
+                         ["shop", f"shop.{self.copy}.svc"])
         self.assertNotIn(self.secret("shop-live-settings")["node-ca.crt"],
                          self.copied_secret("shop-live-settings", "node-ca.crt"))

@@ -102,6 +102,8 @@ class Upgrade(ClusterCase):
             self.wait_settled(4)
             time.sleep(2)  # some rounds, in which it could restart nodes
             self.assertEqual(self.runs(), before)
+            for secret in map(self.secret, ("shop-app", "shop-user-app")):
+                self.assertEqual((secret["host"], secret["uri"]), (f"shop.{self.namespace}.svc", secret["full-uri"]))
 
             with PodRecord(self.kubectl, self.namespace, NODES) as record:
                 self.patch(version=VERSION)

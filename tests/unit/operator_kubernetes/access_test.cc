@@ -23,11 +23,34 @@ class LiveScene : public Scene {
     spec.update({{"clusterName", "shop"}, {"rules", "+get"}});
     api.put(kube::kRedisUsers, {{"metadata", {{"name", name}, {"namespace", "web"}}}, {"spec", spec}});
   }
+  std::string shown(const std::string& secret, const char* key) {
+    return value_in(get(kube::kSecrets, secret), key).value_or("");
+  }
+  // The end of a URI, after the password.
+  std::string address(const std::string& secret, const char* key) {
+    const std::string uri = shown(secret, key);
+    return uri.substr(uri.find('@') + 1);
+  }
+  // Gives the cluster the user's certificate for the full names and for `more`.
+  void put_certificate(std::vector<std::string> more) {
+    if (authority_.key.empty()) authority_ = make_authority("users", wall_now()).value();
+    more.insert(more.end(), {"shop.web.svc", "*.shop-nodes.web.svc"});
+    const KeyPair pair = make_certificate(authority_, {.names = more}, wall_now()).value();
+    const json data = {
+        {"tls.crt", pair.certificate}, {"tls.key", pair.key}, {"ca.crt", authority_.certificate}};
+    api.put(kube::kSecrets, as_stored({{"metadata", {{"name", "own"}, {"namespace", "web"}}}, {"stringData", data}}));
+    cluster.spec.tls.emplace().secret_name = "own";
+  }
+  bool has_trouble(std::string_view reason) const {
+    return std::ranges::count(advanced.troubles, reason, &Trouble::reason) != 0;
+  }
   std::string problem_of(const std::string& user) const {
     return advanced.user_problems.contains(user) ? advanced.user_problems.at(user).message : "";
   }
 
  private:
+  KeyPair authority_;
+
   void keep_settings() {
     const std::optional<SettingsRecord> stored = backend().stored_settings(cluster, {1}, kLong).value();
     const SettingsSources sources = backend().settings_sources(cluster, kLong);
@@ -78,6 +101,7 @@ TEST(Access, AnIssuedCertificateHasEachFormOfTheNames) {
   const std::string& certificate = scene.advanced.record.live.clients.certificate;
   ASSERT_TRUE(scene.settles_to([&] { return !certificate.empty(); }));
   std::vector<std::string> names = scene.backend().settings_sources(scene.cluster, kLong).names;
+  names.emplace_back("shop");
   for (const std::string host : {"shop", "shop-nodes", "shop-0-1.shop-nodes"}) {
     for (const char* domain : {".web", ".web.svc", ".web.svc.cluster.local"}) names.push_back(host + domain);
   }
@@ -105,7 +129,7 @@ TEST(Access, ARedisUserReachesNoSecretThatIsNotMeantForIt) {
   EXPECT_EQ(scene.get(kube::kRedisUsers, "thief")["status"]["conditions"][0]["reason"], "NameTaken");
   EXPECT_EQ(scene.get(kube::kSecrets, "shop-user-thief"), foreign);
   EXPECT_THAT(*value_in(scene.get(kube::kSecrets, "shop-user-cart"), "uri"),
-              testing::MatchesRegex("redis://cart:\\w{32}@shop.web.svc:6380"));
+              testing::MatchesRegex("redis://cart:\\w{32}@shop:6380"));
 
   // Its author drops passwordSecret, in the hope of a Secret with the password that it had.
   ASSERT_TRUE(scene.settles_to([&] { return scene.advanced.record.logins.at("meant").published == "hidden"; }));
@@ -123,7 +147,7 @@ TEST(Access, AUsernameStaysWithItsRedisUserAndPassesOnNoPassword) {
   ASSERT_TRUE(scene.settles_to([&] { return scene.exists(kube::kSecrets, "shop-user-second"); }));
   EXPECT_EQ(shown("second", "username"), "Cart_1");
   const std::string password = shown("second", "password");
-  EXPECT_EQ(shown("second", "uri"), "redis://Cart_1:" + password + "@shop.web.svc:6380");
+  EXPECT_EQ(shown("second", "uri"), "redis://Cart_1:" + password + "@shop:6380");
   const std::string hash = scene.advanced.record.live.users.at("Cart_1").hashes.at(0);
 
   scene.start_operator();
@@ -139,6 +163,88 @@ TEST(Access, AUsernameStaysWithItsRedisUserAndPassesOnNoPassword) {
   ASSERT_TRUE(scene.settles_to([&] { return scene.exists(kube::kSecrets, "shop-user-first"); }));
   EXPECT_NE(shown("first", "password"), password);
   EXPECT_THAT(scene.advanced.record.live.users.at("Cart_1").hashes, testing::ElementsAre(testing::Ne(hash)));
+}
+
+TEST(Access, NewSecretsHaveTheShortNameAndFurtherKeysHaveTheFullOne) {
+  LiveScene scene;
+  scene.cluster.spec.tls.emplace();
+  scene.cluster.spec.ports.reader = true;
+  scene.put_user("cart", json::object());
+  ASSERT_TRUE(scene.settles_to([&] {
+    return scene.exists(kube::kSecrets, "shop-user-cart") && scene.shown("shop-app", "uri").starts_with("rediss");
+  }));
+  for (const char* secret : {"shop-app", "shop-user-cart"}) {
+    EXPECT_EQ(scene.shown(secret, "host"), "shop");
+    EXPECT_EQ(scene.shown(secret, "full-host"), "shop.web.svc");
+    EXPECT_EQ(scene.address(secret, "uri"), "shop:6380");
+    EXPECT_EQ(scene.address(secret, "full-uri"), "shop.web.svc:6380");
+    EXPECT_EQ(scene.address(secret, "full-reader-uri"), "shop-ro.web.svc:6380");
+    EXPECT_EQ(scene.shown(secret, "reader-uri"), fmt::format("rediss://{}:{}@shop-ro:6380", scene.shown(secret, "username"),
+                                                             scene.shown(secret, "password")));
+  }
+  EXPECT_THAT(missing_names(scene.advanced.record.live.clients.certificate, {"shop", "shop-ro"}), testing::IsEmpty());
+  scene.cluster.spec.ports.reader = false;
+  EXPECT_TRUE(scene.settles_to(
+      [&] { return (scene.shown("shop-app", "reader-uri") + scene.shown("shop-app", "full-reader-uri")).empty(); }));
+}
+
+TEST(Access, ASecretWithTheFullNameKeepsThatFormInItsOwnNamespace) {
+  for (const std::string origin : {"web", "prod"}) {
+    LiveScene scene;
+    scene.put_user("cart", json::object());
+    ASSERT_TRUE(scene.settles_to([&] { return scene.exists(kube::kSecrets, "shop-user-cart"); }));
+    for (const char* secret : {"shop-app", "shop-user-cart"}) {
+      const std::string uri = scene.shown(secret, "full-uri");
+      const json data = {{"host", to_base64("shop." + origin + ".svc")},
+                         {"uri", to_base64(uri.substr(0, uri.find('@')) + "@shop." + origin + ".svc:6380")},
+                         {"full-host", nullptr},
+                         {"full-uri", nullptr}};
+      scene.edit(kube::kSecrets, secret, json{{"data", data}});
+      scene.start_operator();
+      ASSERT_TRUE(scene.settles_to([&] { return scene.shown(secret, "full-uri") == uri; }));
+      EXPECT_EQ(scene.shown(secret, "host"), "shop.web.svc");
+      EXPECT_EQ(scene.shown(secret, "uri"), uri);
+    }
+    const json events = scene.api.list(kube::kEvents, "web", "", kLong).value().items;
+    EXPECT_EQ(events.dump().contains("Secret shop-app named the cluster in namespace"), origin == "prod");
+    EXPECT_EQ(events.dump().contains("Secret shop-user-cart named the cluster in namespace"), origin == "prod");
+
+    scene.edit(kube::kSecrets, "shop-app", json{{"data", {{"host", to_base64("shop")}}}});
+    EXPECT_TRUE(scene.settles_to([&] { return scene.address("shop-app", "uri") == "shop:6380"; }));
+  }
+}
+
+TEST(Access, TheUsersCertificateDecidesTheNameBeforeApplicationsSeeOne) {
+  for (const std::string host : {"shop", "shop.web.svc"}) {
+    LiveScene scene;
+    scene.cluster.spec.ports.reader = true;
+    scene.cluster.spec.tls.emplace().secret_name = "own";
+    ASSERT_TRUE(scene.settles_to([&] { return scene.exists(kube::kSecrets, "shop-app"); }));
+    EXPECT_FALSE(scene.data_of("shop-app").contains("host") || scene.data_of("shop-app").contains("uri"));
+    scene.put_certificate({host});
+    ASSERT_TRUE(scene.settles_to([&] { return !scene.shown("shop-app", "host").empty(); }));
+    EXPECT_EQ(scene.shown("shop-app", "host"), host);
+    EXPECT_EQ(scene.address("shop-app", "reader-uri"), "shop-ro.web.svc:6380");
+  }
+}
+
+TEST(Access, ACertificateWithoutTheShortNameWaitsUntilApplicationsCanHaveTheFullOne) {
+  for (const bool is_issued_first : {false, true}) {
+    LiveScene scene;
+    is_issued_first ? (void)scene.cluster.spec.tls.emplace() : scene.put_certificate({"shop"});
+    ASSERT_TRUE(scene.settles_to([&] { return scene.shown("shop-app", "uri").starts_with("rediss"); }));
+    const auto has_short_name = [&] {
+      return missing_names(scene.advanced.record.live.clients.certificate, {"shop"}).empty();
+    };
+    EXPECT_EQ(scene.shown("shop-app", "host"), "shop");
+    scene.put_certificate({});
+    ASSERT_TRUE(scene.settles_to([&] { return scene.advanced.record.timers.contains("short-name/shown"); }));
+    EXPECT_EQ(scene.shown("shop-app", "host"), "shop.web.svc");
+    EXPECT_TRUE(scene.has_trouble(is_issued_first ? "NewAuthority" : "ShortNameDropped"));
+    EXPECT_TRUE(has_short_name());
+    scene.cluster.spec.rotation_grace_seconds = 0;
+    EXPECT_TRUE(scene.settles_to([&] { return !has_short_name(); }));
+  }
 }
 
 TEST(Access, NodesLearnTheOneAddressOfARouterListener) {

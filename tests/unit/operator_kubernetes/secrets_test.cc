@@ -88,7 +88,7 @@ TEST(Secrets, TheNodesPasswordStaysWhenTheResourceStopsNamingIt) {
   scene.form();
   scene.cluster.spec.auth.secret_name.clear();
   ASSERT_TRUE(scene.comes_to([&] { return scene.exists(kube::kSecrets, "shop-app"); }));
-  EXPECT_EQ(value_in(scene.get(kube::kSecrets, "shop-app"), "uri"), "redis://default:a%40b@shop.web.svc:6380");
+  EXPECT_EQ(value_in(scene.get(kube::kSecrets, "shop-app"), "uri"), "redis://default:a%40b@shop:6380");
 }
 
 TEST(Secrets, APausedClusterGetsNewCertificatesAndNothingElse) {

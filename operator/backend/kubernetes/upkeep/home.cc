@@ -1,10 +1,14 @@
-// Compares homes, also where one of them lacks its UID.
+// Compares homes, also where one of them lacks its UID, and warns of Secrets that lead to another one.
 #include "operator/backend/kubernetes/upkeep/home.h"
+
+#include <fmt/format.h>
 
 #include <utility>
 
+#include "node/base/clock.h"
 #include "operator/backend/kubernetes/encoding.h"
 #include "operator/backend/kubernetes/json_path.h"
+#include "operator/backend/kubernetes/login_addresses.h"
 #include "operator/backend/kubernetes/metadata.h"
 
 namespace guccho::ops::kubernetes {
@@ -33,6 +37,18 @@ bool is_from_elsewhere(const Upkeep& upkeep, const json& secret, const std::stri
   if (!stored_uid.empty() && !uid.empty()) return stored_uid != uid;
   // A restore leaves the Secret without an owner. While no pod runs, a needless new identity costs nothing.
   return ownership_of(secret, upkeep.cluster) == Ownership::kOrphan && upkeep.objects.pods.empty();
+}
+
+void report_other_namespace(Upkeep& upkeep, const kube::Object& before) {
+  const auto other = before ? other_namespace_in(*before, upkeep.cluster) : std::nullopt;
+  const kube::Object resource = other ? upkeep.parts.store.object(upkeep.cluster.key) : nullptr;
+  if (!resource) return;
+  const Event event{Event::Severity::kWarning, "SecretNamedOriginal",
+                    fmt::format("Secret {} named the cluster in namespace {} until now. Restart the applications that "
+                                "have read it, since they use that cluster",
+                                object_name(*before), *other),
+                    wall_now()};
+  (void)upkeep.parts.client.create_event(*resource, event, upkeep.call);
 }
 
 }  // namespace guccho::ops::kubernetes

@@ -15,5 +15,8 @@ inline constexpr const char* kHomeKey = "home";
 std::optional<std::string> present_home(Upkeep& upkeep);
 // Whether this Secret was restored from another place than `home`.
 bool is_from_elsewhere(const Upkeep& upkeep, const json& secret, const std::string& home);
+// Warns by an event if the Secret of a login named the original's Service. `before` is the Secret that the operator has
+// just rewritten, or null.
+void report_other_namespace(Upkeep& upkeep, const kube::Object& before);
 
 }  // namespace guccho::ops::kubernetes

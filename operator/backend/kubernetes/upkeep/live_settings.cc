@@ -108,7 +108,9 @@ void keep_live_settings(Upkeep& upkeep) {
   if (!record.hash_seed.empty()) auth["stringData"][kHashSeedFile] = "hash-seed " + quote_word(record.hash_seed) + "\n";
   keep_secret(upkeep, nodes_auth_secret(cluster), std::move(auth));
   if (has_published_secret(cluster, upkeep.objects, record)) {
-    keep_secret(upkeep, applications_secret(cluster), published_secret(cluster, record));
+    const auto present = upkeep.find(kube::kSecrets, upkeep.objects.secrets, applications_secret(cluster));
+    if (present && upkeep.keep(kube::kSecrets, *present, published_secret(cluster, record, present->get())))
+      report_other_namespace(upkeep, *present);
     share_with_claims(upkeep, applications_secret(cluster));
   }
 }

@@ -7,12 +7,14 @@
 #include "node/base/words.h"
 #include "operator/backend/kubernetes/encoding.h"
 #include "operator/backend/kubernetes/json_path.h"
+#include "operator/backend/kubernetes/login_addresses.h"
 #include "operator/backend/kubernetes/metadata.h"
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/pods.h"
 #include "operator/backend/kubernetes/rendering.h"
 #include "operator/backend/kubernetes/settings_sources.h"
 #include "operator/backend/kubernetes/upkeep/credentials.h"
+#include "operator/backend/kubernetes/upkeep/home.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
@@ -88,13 +90,15 @@ Password password_of_operator(Upkeep& upkeep, const Password& known, bool has_no
   const auto app = upkeep.find(kube::kSecrets, upkeep.objects.secrets, app_secret_name(cluster.key.name));
   if (!app || (*app && !upkeep.may_use(kube::kSecrets, **app))) return std::nullopt;
   std::string password = *app ? value_in(**app, "password").value_or("") : "";
+  const auto wanted = [&] { return with_addresses(app_secret(cluster, password), cluster, nullptr, app->get()); };
   // If both Secrets are whole and differ, only an operator that saw them before knows which one was edited.
-  const bool whole = *app && has_all_of(member_at(**app, {"data"}), as_stored(app_secret(cluster, password))["data"]);
+  const bool whole = *app && value_in(**app, "uri") == string_at(wanted(), {"stringData", "uri"});
   const bool edited = has_nodes && (upkeep.memory.password || !whole);
   if (known && !known->empty() && (password.empty() || edited)) password = *known;
   if (password.empty()) password = new_password(upkeep).value_or("");
   if (password.empty()) return std::nullopt;
-  const bool kept = upkeep.keep(kube::kSecrets, *app, app_secret(cluster, password));
+  const bool kept = upkeep.keep(kube::kSecrets, *app, wanted());
+  if (kept) report_other_namespace(upkeep, *app);
   return kept || *app ? Password(password) : std::nullopt;
 }
 

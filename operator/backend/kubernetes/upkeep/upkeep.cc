@@ -48,8 +48,9 @@ json content_patch(const json& present, const json& wanted) {
       change[field] = wanted.at(field);
     }
   }
-  if (member_at(present, {"data"}).contains("ca.crt") && !member_at(wanted, {"data"}).contains("ca.crt")) {
-    change["data"]["ca.crt"] = nullptr;
+  for (const char* key : {"ca.crt", "reader-uri", "full-reader-uri"}) {
+    if (member_at(present, {"data"}).contains(key) && !member_at(wanted, {"data"}).contains(key))
+      change["data"][key] = nullptr;
   }
   if (!wanted.contains("spec")) return change;
   const json& has = member_at(present, {"spec"});

@@ -6,6 +6,7 @@
 #include "operator/backend/kubernetes/json_path.h"
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/upkeep/access.h"
+#include "operator/backend/kubernetes/upkeep/home.h"
 #include "operator/model/fields.h"
 #include "operator/model/print.h"
 
@@ -31,8 +32,8 @@ std::optional<UserVerdict> keep_user_secret(Upkeep& upkeep, const RedisUser& use
   }
   const Trouble refused{"UserNotReady", "SecretRefused", ""};
   const size_t troubles = upkeep.troubles().size();
-  upkeep.keep_checked(kube::kSecrets, *present, user_secret(cluster, *upkeep.memory.settings.record, user), {},
-                      &refused);
+  const json wanted = user_secret(cluster, *upkeep.memory.settings.record, user, present->get());
+  if (upkeep.keep_checked(kube::kSecrets, *present, wanted, {}, &refused)) report_other_namespace(upkeep, *present);
   if (upkeep.troubles().size() == troubles) return std::nullopt;
   return UserVerdict{user.generation, false, refused.reason, upkeep.troubles().back().message};
 }
