@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "node/base/log.h"
 #include "operator/backend/kubernetes/api/exchange.h"
 #include "tests/unit/operator_kubernetes_api/scripted_server.h"
 
@@ -251,6 +252,24 @@ TEST(Client, ReadsItsTokenAgainWhenItIsRefused) {
   std::filesystem::remove(file);
   ASSERT_TRUE(made) << made.error().text;
   EXPECT_EQ(server.received().size(), 2U);
+}
+
+TEST(Client, LogsEachWarningOnce) {
+  const std::filesystem::path file = std::filesystem::path(testing::TempDir()) / ("log-" + std::to_string(::getpid()));
+  ScriptedServer server([](const Received&, Wire& wire) {
+    wire.reply(201, pod("web"),
+               "Warning: 299 - \"would violate \\\"restricted\\\": a, b\"\r\nWarning: 299 - \"unknown field\"\r\n");
+  });
+  const auto client = server.client();
+  ASSERT_TRUE(log::configure(log::Level::kNotice, file));
+  for (int i = 0; i < 2; ++i) EXPECT_TRUE(client->create(kPods, pod("web"), kLong));
+  log::configure(log::Level::kNotice, "");
+  std::ifstream lines(file);
+  std::vector<std::string> logged;
+  for (std::string line; std::getline(lines, line);) logged.push_back(line.substr(line.find("Kubernetes")));
+  std::filesystem::remove(file);
+  const std::string start = "Kubernetes warns of POST /api/v1/namespaces/shop/pods: ";
+  EXPECT_EQ(logged, (std::vector{start + "would violate \"restricted\": a, b", start + "unknown field"}));
 }
 
 TEST(Client, ListsInPages) {

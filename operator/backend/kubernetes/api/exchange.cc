@@ -59,6 +59,11 @@ std::optional<Millis> retry_after(const http::http_headers& headers) {
   return std::chrono::seconds(seconds);
 }
 
+std::string warnings_of(const http::http_headers& headers) {
+  const auto found = headers.find("Warning");
+  return found == headers.end() ? std::string() : found->second;
+}
+
 std::string text_of(const std::exception_ptr& error) {
   try {
     std::rethrow_exception(error);
@@ -202,7 +207,7 @@ Exchange::Exchange(const Endpoint& endpoint, Outgoing request, Instant deadline,
       }
       {
         const std::lock_guard lock(state->mutex);
-        state->head = Head{response.status_code(), retry_after(response.headers())};
+        state->head = Head{response.status_code(), retry_after(response.headers()), warnings_of(response.headers())};
       }
       state->changed.notify_all();
       response.content_ready().then([state](const pplx::task<http::http_response>& all) {

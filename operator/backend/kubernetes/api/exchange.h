@@ -32,6 +32,7 @@ struct Outgoing {
 struct Head {
   int status = 0;
   std::optional<Millis> retry_after;
+  std::string warnings;  // the values of all headers "Warning", joined by commas
 };
 
 struct Broken {

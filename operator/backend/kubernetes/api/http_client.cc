@@ -9,6 +9,7 @@
 #include "operator/backend/kubernetes/api/client.h"
 #include "operator/backend/kubernetes/api/exchange.h"
 #include "operator/backend/kubernetes/api/token.h"
+#include "operator/backend/kubernetes/api/warning_log.h"
 
 namespace guccho::ops::kube {
 namespace {
@@ -91,6 +92,7 @@ class HttpClient final : public Client {
 
   const Endpoint endpoint_;
   Token token_;
+  WarningLog warnings_;
 };
 
 ApiError error_without_answer(const Request& request, const Broken& broken) {
@@ -143,6 +145,7 @@ HttpClient::Try HttpClient::try_once(const Request& request, const std::string& 
     return {.result = std::unexpected(error_without_answer(request, head.error())),
             .again = repeatable ? std::optional(Millis(0)) : std::nullopt};
   }
+  warnings_.add(word_of(request.method), request.path, head->warnings);
   auto body = read_all(exchange, request);
   if (!body) {
     const bool repeatable = !write && body.error().kind == Failure::kUnavailable;
@@ -191,6 +194,7 @@ ApiResult<void> HttpClient::stream(const Request& request, const std::function<b
     Exchange exchange(endpoint_, outgoing(request, token), deadline, context.stop);
     const auto head = exchange.head();
     if (!head) return std::unexpected(error_without_answer(request, head.error()));
+    warnings_.add(word_of(request.method), request.path, head->warnings);
     if (head->status != 200) {
       const auto body = read_all(exchange, request);
       if (!body) return std::unexpected(body.error());
