@@ -24,6 +24,8 @@ namespace {
 namespace wire = admin::v1;
 
 constexpr int kReconnectMillis = 100;
+// With gRPC's defaults, a server closes the connection of a client that pings more often than every five minutes.
+constexpr int kKeepaliveMillis = 360'000;
 // In a larger cluster a few nodes are asked first, and the others wait for them for at most a tenth of the timeout.
 constexpr size_t kMostNodesWithoutSamples = 32;
 
@@ -243,6 +245,11 @@ std::shared_ptr<wire::NodeAdmin::Stub> GrpcNodeAdmin::stub(const NodeRef& node) 
   // gRPC's own back-off grows to two minutes, and a connection that breaks during a call waits for it.
   arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, kReconnectMillis);
   arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, kReconnectMillis);
+  // During a partition, TCP's pause between retransmissions grows to two minutes, and would outlast the partition.
+  // With keepalive, gRPC sets TCP_USER_TIMEOUT to the keepalive's timeout. So an ordinary call ends such a connection,
+  // and no ping is needed.
+  arguments.SetInt(GRPC_ARG_KEEPALIVE_TIME_MS, kKeepaliveMillis);
+  arguments.SetInt(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, static_cast<int>(lifetimes_.unacknowledged.count()));
   auto credentials = grpc::InsecureChannelCredentials();
   if (secret) {
     credentials = grpc::SslCredentials({secret->authority, secret->key, secret->certificate});

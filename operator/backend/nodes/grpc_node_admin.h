@@ -12,6 +12,8 @@ namespace guccho::ops {
 struct ChannelLifetimes {
   Millis connected{60'000};
   Millis unconnected{3'000};
+  // A connection ends when the node's machine has not acknowledged its bytes for this long.
+  Millis unacknowledged{5'000};
 };
 
 // Connections are made when first needed, and never through a proxy. One that broke is made again by the next call.

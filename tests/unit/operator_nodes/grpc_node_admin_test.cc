@@ -5,6 +5,8 @@
 #include <gmock/gmock.h>
 #include <grpcpp/grpcpp.h>
 #include <gtest/gtest.h>
+#include <linux/filter.h>
+#include <netinet/in.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -283,6 +285,39 @@ TEST_F(GrpcNodeAdminTest, ARestartedNodeIsFoundAgain) {
     if (!answer) std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }
   EXPECT_TRUE(answer);
+}
+
+// Makes the connections that this process has accepted on `port` drop each packet. Returns their number.
+int drop_packets_of_connections(int port) {
+  sock_filter drop{.code = BPF_RET | BPF_K, .k = 0};
+  const sock_fprog program{.len = 1, .filter = &drop};
+  int count = 0;
+  for (const auto& entry : std::filesystem::directory_iterator("/proc/self/fd")) {
+    const int fd = std::stoi(entry.path().filename());
+    sockaddr_in6 address{};  // an address of IPv4 has its port in the same place
+    socklen_t size = sizeof address;
+    auto* any = reinterpret_cast<sockaddr*>(&address);
+    if (::getsockname(fd, any, &size) != 0 || any->sa_family == AF_UNIX || ntohs(address.sin6_port) != port) continue;
+    if (::getpeername(fd, any, &size) != 0) continue;
+    if (::setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof program) == 0) ++count;
+  }
+  return count;
+}
+
+TEST_F(GrpcNodeAdminTest, AConnectionThatLosesItsPacketsIsReplaced) {
+  hang_up();
+  int port = 0;
+  grpc::ServerBuilder builder;
+  builder.AddListeningPort("127.0.0.1:0", grpc::InsecureServerCredentials(), &port);
+  builder.RegisterService(&node_);
+  server_ = builder.BuildAndStart();
+  target_ = "127.0.0.1:" + std::to_string(port);
+  client_ = make_grpc_node_admin({.unacknowledged = Millis(500)});
+  ASSERT_TRUE(ask());
+  ASSERT_EQ(drop_packets_of_connections(port), 1);
+  EXPECT_FALSE(ask(Millis(100)));
+  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(10);
+  while (!ask(Millis(200))) ASSERT_LT(std::chrono::steady_clock::now(), end);
 }
 
 TEST_F(GrpcNodeAdminTest, ANodeThatListensLateAnswersTheNextCall) {
