@@ -405,3 +405,9 @@ class Reference(Case):
         for page in ("commands.md", "compatibility.md", "directives.md", "metrics.md", "kubernetes/operator-metrics.md",
                      "kubernetes/resource.md"):
             self.assertEqual(Path(ROOT, "docs", page).read_text(), Path(folder, page).read_text(), "run ./dev docs")
+
+    def test_the_schema_of_the_chart_is_made_from_the_crds(self):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        subprocess.run([f"{ROOT}/deploy/package/chart_schema.py", BINARIES, folder], check=True)
+        self.assertEqual(Path(ROOT, "deploy/helm/redis-cluster/values.schema.json").read_text(),
+                         Path(folder, "values.schema.json").read_text(), "run ./dev docs")

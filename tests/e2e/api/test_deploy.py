@@ -72,6 +72,23 @@ class Deploy(unittest.TestCase):
         with self.assertRaisesRegex(AssertionError, "primaries"):
             helm("template", "x", CHARTS / "redis-cluster", "--set", "spec.primaries=0")
 
+    def test_the_chart_of_a_cluster_refuses_the_fields_that_the_crds_would_drop(self) -> None:
+        render = ("template", "x", CHARTS / "redis-cluster", "--set")
+        for value, name in (("spec.persistance.mode=log", "persistance"), ("spec.persistence.storage.sise=1Gi", "sise"),
+                            ("spec.imagePullSecrets[0].name=a,spec.imagePullSecrets[0].key=b", "key"),
+                            ("spec.persistence.mode=lok", "mode"), ("users.a.rules=+get,users.a.userName=b", "userName")):
+            with self.assertRaisesRegex(AssertionError, f"(?s)schema.*{name}"):
+                helm(*render, value)
+        helm(*render, "spec.config.hz=20,spec.config.maxmemory=1gb,spec.podTemplate.spec.priorityClassName=high,spec.tls=null")
+
+    def test_the_chart_of_a_cluster_takes_each_sample(self) -> None:
+        every_field = DEPLOY.parent / "tests/unit/operator_model/every-field.yaml"
+        values = Path(self.enterContext(tempfile.TemporaryDirectory()), "values.yaml")
+        for sample in (every_field, *(DEPLOY / "manifests" / "samples").iterdir()):
+            [cluster] = [part for part in sample.read_text().split("\n---\n") if "\nkind: RedisCluster\n" in part]
+            values.write_text(re.findall(r"(?m)^spec:.*\n(?:[ #].*\n|\n)*", cluster + "\n")[0])
+            helm("template", "x", CHARTS / "redis-cluster", "--values", values)
+
     def test_the_manifest_is_the_chart(self) -> None:
         made = run(DEPLOY / "manifests" / "render.sh", HELM=str(programs.program("helm")))
         self.assertEqual((DEPLOY / "manifests" / "operator.yaml").read_text(), made,
