@@ -21,8 +21,8 @@ using kubernetes::string_at;
 using nlohmann::json;
 
 constexpr Millis kPodStartTime = std::chrono::minutes(3);
-// The kubelet reports a missing Secret and a cache that is not filled yet by the same reason. It tries again every 10 to
-// 15 s, so only a reason that has outlasted several attempts is final.
+// The kubelet reports a missing Secret and a cache that is not filled yet by the same reason. It tries again every 10
+// to 15 s, so only a reason that has outlasted several attempts is final.
 constexpr Millis kConfigErrorTime = std::chrono::seconds(45);
 constexpr Millis kPodPollPeriod{500};
 

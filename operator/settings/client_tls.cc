@@ -130,9 +130,10 @@ Trouble pending_certificate(const SettingsStep& step, const TlsSource& source, c
   const auto shown = step.next.timers.find(timer);
   const std::string when =
       shown == step.next.timers.end() ? "after the grace time" : "at " + time_text(shown->second + step.grace);
-  return {"CertificatePending", reason,
-          fmt::format("spec.tls: {}: the certificate {}. The nodes load it {}; spec.rotationGraceSeconds sets that time",
-                      source.origin, why, when)};
+  return {
+      "CertificatePending", reason,
+      fmt::format("spec.tls: {}: the certificate {}. The nodes load it {}; spec.rotationGraceSeconds sets that time",
+                  source.origin, why, when)};
 }
 
 // False: the source is refused, and nothing of it may be used.

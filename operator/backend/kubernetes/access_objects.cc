@@ -75,7 +75,8 @@ json published_secret(const RedisCluster& cluster, const SettingsRecord& record,
   return with_addresses(std::move(out), cluster, &record, present);
 }
 
-json user_secret(const RedisCluster& cluster, const SettingsRecord& record, const RedisUser& user, const json* present) {
+json user_secret(const RedisCluster& cluster, const SettingsRecord& record, const RedisUser& user,
+                 const json* present) {
   json out = secret(cluster, user_secret_name(cluster.key.name, user.name), login_data(cluster, record, user.login()));
   out["metadata"]["labels"][kUserLabel] = user.name;
   out["metadata"]["ownerReferences"][0].update({{"kind", kUserKind}, {"name", user.name}, {"uid", user.uid}});

@@ -1,9 +1,9 @@
 // The addresses in NAME-app and in the Secrets of RedisUsers. Pure.
 //
 // The short name of a Service, "shop", leads to the Service in the namespace of the application. So a restored
-// application reaches the restored cluster, even before the operator has seen the Secret. The full name, "shop.web.svc",
-// also works in a copy of the Secret in another namespace. Applications may rely on that, so a Secret that has the full
-// name keeps it.
+// application reaches the restored cluster, even before the operator has seen the Secret. The full name,
+// "shop.web.svc", also works in a copy of the Secret in another namespace. Applications may rely on that, so a Secret
+// that has the full name keeps it.
 #pragma once
 
 #include <nlohmann/json.hpp>

@@ -36,8 +36,7 @@ class LiveScene : public Scene {
     if (authority_.key.empty()) authority_ = make_authority("users", wall_now()).value();
     more.insert(more.end(), {"shop.web.svc", "*.shop-nodes.web.svc"});
     const KeyPair pair = make_certificate(authority_, {.names = more}, wall_now()).value();
-    const json data = {
-        {"tls.crt", pair.certificate}, {"tls.key", pair.key}, {"ca.crt", authority_.certificate}};
+    const json data = {{"tls.crt", pair.certificate}, {"tls.key", pair.key}, {"ca.crt", authority_.certificate}};
     api.put(kube::kSecrets, as_stored({{"metadata", {{"name", "own"}, {"namespace", "web"}}}, {"stringData", data}}));
     cluster.spec.tls.emplace().secret_name = "own";
   }
@@ -179,8 +178,9 @@ TEST(Access, NewSecretsHaveTheShortNameAndFurtherKeysHaveTheFullOne) {
     EXPECT_EQ(scene.address(secret, "uri"), "shop:6380");
     EXPECT_EQ(scene.address(secret, "full-uri"), "shop.web.svc:6380");
     EXPECT_EQ(scene.address(secret, "full-reader-uri"), "shop-ro.web.svc:6380");
-    EXPECT_EQ(scene.shown(secret, "reader-uri"), fmt::format("rediss://{}:{}@shop-ro:6380", scene.shown(secret, "username"),
-                                                             scene.shown(secret, "password")));
+    EXPECT_EQ(
+        scene.shown(secret, "reader-uri"),
+        fmt::format("rediss://{}:{}@shop-ro:6380", scene.shown(secret, "username"), scene.shown(secret, "password")));
   }
   EXPECT_THAT(missing_names(scene.advanced.record.live.clients.certificate, {"shop", "shop-ro"}), testing::IsEmpty());
   scene.cluster.spec.ports.reader = false;
@@ -205,7 +205,7 @@ TEST(Access, ASecretWithTheFullNameKeepsThatFormInItsOwnNamespace) {
       EXPECT_EQ(scene.shown(secret, "host"), "shop.web.svc");
       EXPECT_EQ(scene.shown(secret, "uri"), uri);
     }
-    const json events = scene.api.list(kube::kEvents, "web", "", kLong).value().items;
+    const json events = scene.client->list(kube::kEvents, "web", "", kLong).value().items;
     EXPECT_EQ(events.dump().contains("Secret shop-app named the cluster in namespace"), origin == "prod");
     EXPECT_EQ(events.dump().contains("Secret shop-user-cart named the cluster in namespace"), origin == "prod");
 

@@ -41,7 +41,8 @@ TEST_F(Jobs, ABackupRunsTheNodesImageAndNamesTheLastLoss) {
 TEST_F(Jobs, AReasonToWaitIsAProblemOnlyWhenItHasLasted) {
   const UnixMillis made = parse_time("2026-01-01T00:00:00Z").value();
   const json job = {{"metadata", {{"uid", "j"}, {"creationTimestamp", time_text(made)}}}};
-  const json waiting = json::parse(R"({"metadata": {"ownerReferences": [{"uid": "j"}]}, "status": {"containerStatuses": [
+  const json waiting =
+      json::parse(R"({"metadata": {"ownerReferences": [{"uid": "j"}]}, "status": {"containerStatuses": [
       {"name": "guccho", "state": {"waiting": {"reason": "CreateContainerConfigError", "message": "no cache"}}}]}})");
   EXPECT_EQ(outcome_of_job(job, {&waiting}, made + std::chrono::seconds(20)).problem, "");
   EXPECT_EQ(outcome_of_job(job, {&waiting}, made + std::chrono::seconds(61)).problem, "no cache");
