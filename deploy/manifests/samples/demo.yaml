@@ -1,4 +1,4 @@
-# The demo's cluster: 3 primaries with a replica each, and default settings.
+# The demo's cluster: 3 primaries with a replica each, and default settings. Each node gets a PVC of the default StorageClass.
 apiVersion: guccho.io/v1
 kind: RedisCluster
 metadata:

@@ -1,4 +1,4 @@
-# Keys outlive all processes: each node syncs its append-only file before it answers a write.
+# Writes outlive a power cut of all machines at once: each node syncs its append-only file before it answers a write.
 apiVersion: guccho.io/v1
 kind: RedisCluster
 metadata:
