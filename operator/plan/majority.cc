@@ -77,7 +77,9 @@ std::optional<Order> order_for(const Picture& picture, const Voters& voters) {
   }
   if (!voters.by_list || voters.ended.empty()) return std::nullopt;
   for (const Member& member : picture.members) {
-    if (member.usable() && picture.owns_slots(member.id)) return Order{&member, voters.ended.front()};
+    // A node that has joined just before the loss may never have taken the list.
+    if (member.usable() && picture.owns_slots(member.id) && member.status->electorate.version != 0)
+      return Order{&member, voters.ended.front()};
   }
   return std::nullopt;
 }

@@ -98,7 +98,8 @@ class Addresses(ClusterCase):
         self.apply({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "shared"},
                     "stringData": {"password": PASSWORD}})
         for name in ("one", "two"):
-            self.apply(self.resource(name, primaries=1, replicasPerPrimary=1, auth={"secretName": "shared"}))
+            self.apply(self.resource(name, primaries=1, replicasPerPrimary=1, auth={"secretName": "shared"},
+                                     persistence={"mode": "none"}))
         for name in ("one", "two"):
             self.wait_settled(2, name)
             self.fill(name)

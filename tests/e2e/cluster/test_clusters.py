@@ -56,8 +56,8 @@ class Clusters(ClusterCase):
         self.expect_clean(load, GAP)
         self.assertEqual(self.status().get("losses", []), [])
 
-    def test_all_pods_at_once(self) -> None:
-        self.make(primaries=3)
+    def test_all_pods_of_a_cluster_without_volumes_at_once(self) -> None:
+        self.make(primaries=3, persistence={"mode": "none"})
         self.wait_settled(6)
         self.kubectl("delete", "pods", "--namespace", self.namespace, "--selector", "guccho.io/cluster=shop",
                      "--wait=false", "--force", "--grace-period=0")

@@ -19,7 +19,7 @@ class Hibernation(ClusterCase):
 
     def test_it_is_refused_without_persistence(self) -> None:
         with self.assertRaisesRegex(Refused, "spec.hibernate.*the keys would end with the pods"):
-            self.apply(self.resource(primaries=1, hibernate=True))
+            self.apply(self.resource(primaries=1, hibernate=True, persistence={"mode": "none"}))
 
     def test_all_pods_stop_and_every_key_comes_back(self) -> None:
         self.apply({"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "disk"},

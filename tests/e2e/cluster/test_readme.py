@@ -27,10 +27,10 @@ class Readme(Case):
         return self.kubectl.get("rdc", "demo", "--namespace", self.namespace)
 
     def is_done_without_warnings(self) -> bool:
-        """The placement is the scheduler's, and not the sample's. The status says that the sample keeps no files."""
+        """The placement is the scheduler's, and not the sample's."""
         demo = self.demo()
         true = {each["type"] for each in demo["status"]["conditions"] if each["status"] == "True"} - {"PlacementLimited"}
-        return kstatus.verdict(demo).startswith("Current") and true == {"Ready", "ClusterFormed", "SlotsAssigned", "WritesAtRisk"}
+        return kstatus.verdict(demo).startswith("Current") and true == {"Ready", "ClusterFormed", "SlotsAssigned"}
 
     def follows_the_scale_out(self) -> bool:
         """The scale-out can end before the page's last line does."""

@@ -48,6 +48,7 @@ class Upgrade(ClusterCase):
 
     def make_one_of_each_kind(self) -> None:
         self.make(primaries=2, persistence={"mode": "log", "storage": {"size": "1Gi", "storageClassName": "local"}})
+        self.make("bare", primaries=1, replicasPerPrimary=0)
         self.add("RedisUser", "app", clusterName="shop", rules="~* +get")
         self.kubectl("wait", "--for=condition=Ready", "redisuser/app", "--timeout=60s", "--namespace", self.namespace)
         self.apply({"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "disk"},
@@ -55,6 +56,13 @@ class Upgrade(ClusterCase):
         self.add("RedisBackupStore", "disk", volume={"claimName": "disk"})
         self.back_up("before")
         self.wait_settled(4)
+
+    def expect_no_volumes_for(self, pod_uid: str) -> None:
+        """The new default is not for a cluster that exists. Its status names the edit."""
+        self.assertIn("Set spec.persistence.mode to log", self.wait_condition("WritesAtRisk", "bare")["message"])
+        self.assertEqual(self.status("bare")["persistence"]["mode"], "none")
+        self.assertEqual([pod["metadata"]["uid"] for pod in self.pods("guccho.io/cluster=bare")], [pod_uid])
+        self.kubectl("delete", "rdc/bare", "--namespace", self.namespace)
 
     def wait_for_names(self) -> None:
         """The rollout ran without TLS, so it did not wait for DNS caches. Redirections name hosts only now."""
@@ -93,6 +101,7 @@ class Upgrade(ClusterCase):
         password, backup = self.secret("shop-user-app")["password"], self.backup_status("before")
         before, ids = self.runs(), {node["id"] for node in self.status()["nodes"]}
         self.assertEqual({image for _, _, image in before}, {OLD_IMAGE})
+        bare = self.pod("bare-0-0")["metadata"]["uid"]
         with self.load() as load, self.cluster_load() as cluster_load:
             helm("upgrade", "guccho", CHART, "--reset-then-reuse-values", "--set-string", f"image.tag={IMAGE.rpartition(':')[2]}",
                  *HELM_WAIT)
@@ -102,6 +111,7 @@ class Upgrade(ClusterCase):
             self.wait_settled(4)
             time.sleep(2)  # some rounds, in which it could restart nodes
             self.assertEqual(self.runs(), before)
+            self.expect_no_volumes_for(bare)
             for secret in map(self.secret, ("shop-app", "shop-user-app")):
                 self.assertEqual((secret["host"], secret["uri"]), (f"shop.{self.namespace}.svc", secret["full-uri"]))
 

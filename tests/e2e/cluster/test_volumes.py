@@ -3,13 +3,14 @@
 from e2e.lib.clusters import ClusterCase
 from e2e.lib.kubectl import Object
 from e2e.lib.kubernetes import until
+from e2e.lib.manual import type_lines
 
 STARTS_FIRST = True
 GAP = 2.0
 CHANGE_SECONDS = 400
 
 
-def storage(size: str | None = "1Gi", name: str | None = "local") -> Object:
+def storage(size: str = "1Gi", name: str = "local") -> Object:
     return {"mode": "log", "storage": {"size": size, "storageClassName": name}}
 
 
@@ -37,11 +38,12 @@ class Volumes(ClusterCase):
         self.assertIsNone(self.condition("CopySetAside"))
 
     def test_the_class_changes(self) -> None:
-        self.make(primaries=2, persistence=storage())
-        self.wait_settled(4)
+        """Each shard has as many copies as there are Nodes, and no two may share one."""
+        self.make(primaries=1, replicasPerPrimary=2, persistence=storage(), placement={"required": True})
+        self.wait_settled(3)
         with self.load() as load:
             self.patch(persistence=storage(name="local-too"))
-            self.wait_for_claims(4, "1Gi", "local-too")
+            self.wait_for_claims(3, "1Gi", "local-too")
         self.expect_clean(load, GAP)
         self.expect_no_loss()
 
@@ -69,20 +71,44 @@ class Volumes(ClusterCase):
         self.expect_no_loss()
 
     def test_a_cluster_gets_its_first_volumes(self) -> None:
-        self.make(primaries=1, persistence={"mode": "log"})
+        self.make(primaries=1, persistence={"mode": "none"})
         self.wait_settled(2)
         before = self.runs()
         with self.load() as load:
             self.patch(persistence=storage(name="locla"))
             self.wait_for_reason("StorageUnchanged", "ClassNotFound")
-            self.patch(persistence=storage(None, None))
+            self.patch(persistence={"mode": "none", "storage": None})
             self.wait_settled(2)
             until(lambda: not self.claims(), 60, "the unbound claims are gone")
             self.assertEqual(self.runs(), before)
-            self.patch(persistence=storage())
-            self.wait_for_claims(2, "1Gi", "local")
+            self.patch(persistence={"mode": "log"})
+            self.wait_for_claims(2, "8Gi", "local")
         self.expect_clean(load, GAP)
         self.assertTrue(all(node.get("volume") for node in self.status()["nodes"]))
+        self.expect_no_loss()
+
+    def test_a_running_cluster_never_takes_the_volumes_of_an_earlier_one(self) -> None:
+        def ask(*command: str) -> list[str]:
+            return self.kubernetes.execute(self.pod("shop-0-0"), "guccho-cli", "-p", "6380", *command).split()
+        self.make(primaries=1, replicasPerPrimary=0)
+        ask("set", "earlier", "1")
+        self.kubectl("delete", "rdc/shop", "--cascade=foreground", "--namespace", self.namespace)
+        self.make(primaries=1, replicasPerPrimary=0, persistence={"mode": "none"})
+        ask("set", "present", "1")
+        before = self.runs()
+        self.patch(persistence={"mode": "log"})
+        self.assertIn("delete pvc data-shop-0-0.", self.wait_condition("ForeignVolume")["message"])
+        self.assertEqual(self.runs(), before)
+        self.kubectl("delete", "pvc", "data-shop-0-0", "--namespace", self.namespace)
+        until(lambda: self.status()["nodes"][0].get("volume"), CHANGE_SECONDS, "the node has a volume")
+        self.wait_for_claims(1, "8Gi", "local")
+        self.assertEqual(ask("keys", "*"), ["present"])
+
+        used = self.claim_uids()
+        type_lines(self, ["kubectl guccho replace shop-0-0"])
+        until(lambda: not self.claim_uids() & used, CHANGE_SECONDS, "the node's volume is replaced")
+        self.wait_for_claims(1, "8Gi", "local")
+        self.assertEqual(ask("keys", "*"), ["present"])
         self.expect_no_loss()
 
     def test_a_difference_that_the_operator_finds_waits_for_a_person(self) -> None:

@@ -36,6 +36,8 @@ guccho_seeds(whole_seeds whole-sim 1 1000 REACH role-resumed,abandoned-list COMM
 guccho_run(whole_sweeps whole-sim COMMAND whole_sim --sweep --seeds 1..4 --share 4 --jobs 2)
 # A voter ends while a primary has already forgotten another one, which leaves.
 guccho_run(whole_leaving_voter whole-sim COMMAND whole_sim --change class --fault lost-volume --seed 2 --jobs 2)
+# A successor becomes the primary before it has taken the list of voters.
+guccho_run(whole_successor_without_list whole-sim COMMAND whole_sim --change drain --fault lost-volume --seed 1 --jobs 2)
 guccho_run(whole_quota whole-sim COMMAND whole_sim --change resize --fault quota --seeds 2..4 --share 4 --jobs 2)
 guccho_run(whole_quota_each_change whole-sim COMMAND whole_sim --fault quota --seed 1 --share 4 --jobs 2)
 guccho_run(whole_never_starts whole-sim COMMAND whole_sim --fault never-starts --seed 1 --share 4 --jobs 2)

@@ -113,10 +113,6 @@ void lose_machine(OperatedCluster& cluster) {
   });
 }
 
-void restore_machines(OperatedCluster& cluster) {
-  for (const char* machine : {"a", "b", "c", "d"}) cluster.world.restore_machine(machine);
-}
-
 void add_machine(OperatedCluster& cluster) {
   cluster.world.restore_machine("b");
 }
@@ -215,6 +211,10 @@ constexpr Change kChanges[] = {
 
 std::span<const Change> all_changes() {
   return kChanges;
+}
+
+void restore_machines(OperatedCluster& cluster) {
+  for (const char* machine : {"a", "b", "c", "d"}) cluster.world.restore_machine(machine);
 }
 
 std::span<const Change> common_changes() {

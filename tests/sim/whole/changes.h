@@ -40,4 +40,7 @@ std::span<const Change> all_changes();
 // Those that need no local volumes.
 std::span<const Change> common_changes();
 
+// Takes back each drain, and each loss of a machine.
+void restore_machines(OperatedCluster& cluster);
+
 }  // namespace guccho::ops

@@ -78,11 +78,20 @@ class Run {
  private:
   bool demand_settled(const char* invariant) {
     if (!is_waiting_ && cluster_.settle(kTimeToSettle)) return true;
+    if (!is_waiting_ && checker_.faults() > 0 && return_stranded_copy() && cluster_.settle(kTimeToSettle)) return true;
     // A node may have had no room to set the keys of such slots aside. A scale-in must then keep that node.
     const bool keeps_taken_keys = checker_.has_taken_slots() && cluster_.has_shown("ForeignKeys");
     is_waiting_ = keeps_taken_keys || checker_.faults() > (mishaps_.harmless_strikes() > 0 ? 0 : 1);
     if (!is_waiting_) nodes_.broken(invariant, "the cluster is not as its spec says");
     return false;
+  }
+
+  // A fault may have destroyed all copies of a shard but a stranded one. A person then brings its machine back.
+  bool return_stranded_copy() {
+    const Condition* ready = cluster_.world.resource().status.condition("Ready");
+    if (!setup_.has_local_volumes || ready == nullptr || ready->status == ConditionStatus::kTrue) return false;
+    restore_machines(cluster_);
+    return true;
   }
 
   bool form() {

@@ -120,6 +120,14 @@ TEST_F(Replacements, TheShardsStayInBothZones) {
   for (const int shard : {0, 1}) EXPECT_NE(world().instance({shard, 0}).zone, world().instance({shard, 1}).zone);
 }
 
+TEST_F(Replacements, FirstVolumesBringTheNewModeWithoutFurtherRestarts) {
+  start(cluster_of(1, 1), {.machines = {"a", "b", "c"}});
+  spec().persistence = {.mode = PersistenceMode::kLog, .storage = {.size = "1Gi"}};
+  EXPECT_EQ(fewest_copies_in(300), 2);
+  expect_whole();
+  EXPECT_EQ(count("restart"), 0);
+}
+
 TEST_F(Replacements, FirstVolumesOfAMisspeltClassEndNoPod) {
   start(cluster_of(1, 1), {.machines = {"a", "b", "c"}, .missing_classes = {"fsat"}});
   spec().persistence = {.mode = PersistenceMode::kLog, .storage = {.size = "1Gi", .storage_class = "fsat"}};
@@ -129,7 +137,6 @@ TEST_F(Replacements, FirstVolumesOfAMisspeltClassEndNoPod) {
   spec().persistence.storage.storage_class = "fast";
   d_->rounds(100);
   expect_whole();
-  EXPECT_EQ(count("restart"), 0) << "the replacements bring the new mode too";
   for (const auto& [place, claim] : world().claims()) EXPECT_EQ(claim.storage_class, "fast") << place.str();
 }
 
