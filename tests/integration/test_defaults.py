@@ -1,5 +1,6 @@
 """The default settings: an OK means that the write is on a second machine, or synced to disk."""
 
+import re
 import time
 from pathlib import Path
 
@@ -113,6 +114,40 @@ class Files(DefaultsCase):
                 wait_members(cluster)
                 self.assertEqual(cluster.owner_of(0).call("GET", KEY), b"200")
                 self.assertEqual([server for server in cluster.servers if "DataLost" in server.log()], [])
+
+    def losses(self, cluster):
+        return [line for server in cluster.servers for line in server.log().splitlines()
+                if "DataLost" in line or "may lack its last writes" in line]
+
+    def restart_on_other_machines(self, cluster):
+        """Each AOF names the kernel that may still hold its last writes. Another kernel has another number."""
+        kill_at_once(cluster.servers)
+        for server in cluster.servers:
+            for part in Path(server.directory).glob("*/*.incr.aof"):
+                part.write_bytes(re.sub(rb" kernel=\d+", b" kernel=1", part.read_bytes()))
+            server.restart()
+        wait_members(cluster)
+
+    def test_a_forced_deletion_of_all_pods_raises_no_alarm_on_other_machines(self):
+        cluster = self.formed(1, 1, shutdown_linger=60, **APART)
+        primary, replica = cluster.servers
+        until(lambda: not syncs(primary), 10, "replies no longer wait for the disk")
+        # Kubernetes sends SIGTERM to all pods, and SIGKILL two seconds later.
+        for server in (replica, primary):
+            server.process.terminate()
+            until(lambda server=server: "Answering clients" in server.log(), 15, f"{server} lingers")
+        until(lambda: syncs(primary), 2, "replies wait for the disk again")
+        self.assert_serves(primary, 7)
+        self.restart_on_other_machines(cluster)
+        self.assertEqual(primary.call("GET", KEY), b"7")
+        self.assertEqual(self.losses(cluster), [])
+
+    def test_a_power_cut_of_all_machines_raises_the_alarm(self):
+        cluster = self.formed(1, 1, **APART)
+        until(lambda: not syncs(cluster.servers[0]), 10, "replies no longer wait for the disk")
+        self.assert_serves(cluster.servers[0])
+        self.restart_on_other_machines(cluster)
+        self.assertNotEqual(self.losses(cluster), [])
 
 
 class NoHang(DefaultsCase):

@@ -2,6 +2,7 @@
 // of one machine. So the primary syncs each write unless an in-sync replica runs on another machine.
 #include <algorithm>
 
+#include "node/cluster/copy/local_copy.h"
 #include "node/cluster/in_sync/in_sync_replicas.h"
 
 namespace guccho::cluster {
@@ -25,7 +26,10 @@ void InSyncReplicas::review_sync_order() {
   };
   const bool has_second_machine = set != nullptr && (sync_order_ == 0 || is_confirmed()) &&
                                   std::ranges::any_of(primary_.awaited, outlasts_this_machine);
-  const bool syncs = config_.syncs_without_second_machine && self_->is_primary() && !has_second_machine;
+  // A primary that stops may be killed before it ends its AOF, together with its replicas. If it then starts on another
+  // machine, only a synced AOF proves that no write is missing.
+  const bool needs_disk = !has_second_machine || copy_->fitness().stopping;
+  const bool syncs = config_.syncs_without_second_machine && self_->is_primary() && needs_disk;
   if (syncs == (sync_order_ != 0)) return;
   sync_order_ = syncs ? ++sync_orders_ : 0;
   step_->changed(Urgency::kNow);
