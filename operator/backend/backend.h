@@ -129,6 +129,7 @@ class Backend {
   }
 
   // Publishes who is primary and who replica (labels, a file): for others to read, never read back by the planner.
+  // A place that is not listed is no primary any more if its shard has a listed one.
   virtual Answer set_roles(const ObjectKey& cluster, const std::map<InstanceId, Role>& roles,
                            const CallContext& call) = 0;
 

@@ -412,7 +412,10 @@ RedisClusterStatus make_status(const Picture& picture, const Draft& draft, UnixM
 std::map<InstanceId, Role> roles_of(const Picture& picture) {
   std::map<InstanceId, Role> roles;
   for (const Member& member : picture.members) {
-    if (member.answers()) roles[member.place] = member.status->role;
+    if (!member.answers()) continue;
+    // A new node calls itself a primary until it follows one, and so does a replaced primary until it hears of that.
+    const bool leads = picture.owns_slots(member.id) || picture.primary_of(member.place.shard) == &member;
+    if (leads || member.status->role == Role::kReplica) roles[member.place] = member.status->role;
   }
   return roles;
 }

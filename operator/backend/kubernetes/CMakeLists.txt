@@ -10,7 +10,7 @@ if(GUCCHO_WITH_GRPC)
     SOURCES
       cluster_objects.cc config_check.cc copies.cc foreign_selectors.cc hibernation.cc kubernetes_backend.cc platform.cc
       persistence_record.cc resizer.cc template_check.cc upkeep/first_volumes.cc upkeep/home.cc
-      settings_sources.cc trimming.cc user_secrets.cc
+      role_labels.cc settings_sources.cc trimming.cc user_secrets.cc
       upkeep/access.cc upkeep/live_settings.cc upkeep/protection.cc upkeep/users.cc
       upkeep/admin_certificates.cc upkeep/claims.cc upkeep/password.cc upkeep/revisions.cc upkeep/shard_pods.cc
       upkeep/stateful_sets.cc upkeep/successor_pods.cc upkeep/unbound_claims.cc upkeep/upkeep.cc

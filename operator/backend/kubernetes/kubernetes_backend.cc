@@ -17,6 +17,7 @@
 #include "operator/backend/kubernetes/rendering.h"
 #include "operator/backend/kubernetes/resizer.h"
 #include "operator/backend/kubernetes/resizing.h"
+#include "operator/backend/kubernetes/role_labels.h"
 #include "operator/backend/kubernetes/settings_sources.h"
 #include "operator/backend/kubernetes/successors.h"
 #include "operator/backend/kubernetes/template_check.h"
@@ -649,18 +650,7 @@ Answer KubernetesBackend::wake(const ObjectKey& cluster, int shard, const CallCo
 
 Answer KubernetesBackend::set_roles(const ObjectKey& cluster, const std::map<InstanceId, Role>& roles,
                                     const CallContext& call) {
-  for (const auto& [place, role] : roles) {
-    const ObjectKey key{cluster.namespace_name, pod_name(cluster.name, place)};
-    const kube::Object pod = copies_.pods().get(key);
-    if (!pod) continue;
-    const json labels = pod->at("metadata").value("labels", json::object());
-    if (labels.value(kRoleLabel, "") == to_string(role)) continue;
-    const json change = {
-        {"metadata", {{"uid", pod->at("metadata").at("uid")}, {"labels", {{kRoleLabel, to_string(role)}}}}}};
-    const auto done = client_.patch(kube::kPods, key, change, call);
-    if (!done && done.error().kind != kube::Failure::kNotFound) return kube::answer_of(done.error());
-  }
-  return Answer::accepted();
+  return label_roles(client_, cluster, copies_.pods().with_label(cluster.namespace_name, cluster.name), roles, call);
 }
 
 void KubernetesBackend::emit(const ObjectKey& cluster, const Event& event) {

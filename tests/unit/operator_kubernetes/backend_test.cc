@@ -72,6 +72,22 @@ TEST(KubernetesBackend, SeesPodsAndTemplatesOfAnOldRelease) {
   }));
 }
 
+TEST(KubernetesBackend, ASilentPrimaryLosesItsLabelOnceItsShardHasAnother) {
+  Scene scene;
+  scene.form();
+  const auto labels_after = [&](const std::map<InstanceId, Role>& roles) {
+    EXPECT_TRUE(scene.becomes_idle());
+    EXPECT_EQ(scene.backend().set_roles(scene.cluster.key, roles, kLong), Answer::accepted());
+    const auto label = [&](const char* pod) {
+      return scene.get(kube::kPods, pod)["metadata"]["labels"].value(kRoleLabel, "none");
+    };
+    return label("shop-0-0") + " " + label("shop-0-1");
+  };
+  EXPECT_EQ(labels_after({{{0, 0}, Role::kPrimary}, {{0, 1}, Role::kReplica}}), "primary replica");
+  EXPECT_EQ(labels_after({{{0, 1}, Role::kReplica}, {{1, 0}, Role::kPrimary}}), "primary replica");
+  EXPECT_EQ(labels_after({{{0, 1}, Role::kPrimary}}), "none primary");
+}
+
 TEST(KubernetesBackend, RestoresOwnersWithoutAnyOtherUpkeep) {
   Scene scene;
   scene.cluster.spec.deletion_protection = true;
