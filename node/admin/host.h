@@ -58,6 +58,9 @@ struct StatusFacts {
   uint64_t memory_limit = 0;  // of its container; 0: none
   uint64_t maxmemory = 0;
   bool evicts_any_key = false;
+  uint64_t data_bytes = 0;
+  uint64_t data_limit = 0;  // 0: none
+  uint64_t evictable_keys = 0;
   std::vector<uint64_t> slot_bytes;  // for each slot that it owns in `view`, ascending
   uint64_t foreign_keys = 0;         // of a primary: in slots that another node owns
   std::string_view persistence;      // "none", "snapshot" or "log"

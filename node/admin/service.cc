@@ -52,6 +52,9 @@ void keep_facts(v1::NodeStatus& s) {
   for (v1::SetAsideFile& file : *s.mutable_set_aside()) file.clear_age_seconds();
   for (v1::IncompleteReason& reason : *s.mutable_incomplete()) reason.clear_age_ms();
   s.mutable_memory()->clear_slot_bytes();
+  s.mutable_memory()->clear_data_bytes();
+  s.mutable_memory()->clear_data_limit();
+  s.mutable_memory()->clear_evictable_keys();
   s.clear_replication_offset();
   if (s.has_migration()) {
     s.mutable_migration()->mutable_progress()->clear_keys_moved();

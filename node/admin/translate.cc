@@ -173,6 +173,9 @@ void to_proto(const StatusFacts& facts, uint64_t fencing_term, v1::NodeStatus* o
   memory->set_limit(facts.memory_limit);
   memory->set_maxmemory(facts.maxmemory);
   memory->set_evicts_any_key(facts.evicts_any_key);
+  memory->set_data_bytes(facts.data_bytes);
+  memory->set_data_limit(facts.data_limit);
+  memory->set_evictable_keys(facts.evictable_keys);
   memory->mutable_slot_bytes()->Add(facts.slot_bytes.begin(), facts.slot_bytes.end());
   out->set_foreign_keys(facts.foreign_keys);
   out->set_timeline_history(timelines::print_history(facts.history));

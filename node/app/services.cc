@@ -42,6 +42,9 @@ void add_data(runtime::Node& node, admin::StatusFacts& facts) {
   facts.maxmemory = config->maxmemory;
   facts.evicts_any_key =
       policy == Policy::kAllkeysLru || policy == Policy::kAllkeysLfu || policy == Policy::kAllkeysRandom;
+  facts.data_bytes = node.state().workers.data_memory();
+  facts.data_limit = node.state().memory_keeper.data_limit(*config);
+  facts.evictable_keys = facts.evicts_any_key ? facts.keys : policy == Policy::kNoEviction ? 0 : facts.expiring_keys;
   facts.persistence = config->appendonly ? "log" : config->save.empty() ? "none" : "snapshot";
   facts.hash_seed_digest = seed_digest(config->hash_seed);
   facts.set_by_clients = node.state().shared_settings.read(

@@ -54,6 +54,9 @@ struct NodeMemory {
   uint64_t maxmemory = 0;  // 0: none
   bool evicts_any_key = false;
   std::vector<uint64_t> slot_bytes;  // for each slot that it owns, ascending
+  uint64_t data_bytes = 0;
+  uint64_t data_limit = 0;      // above it the node evicts or refuses writes; 0: none, or a release before 0.6.0
+  uint64_t evictable_keys = 0;  // by its maxmemory-policy
 };
 
 // The last time that a node began to serve slots with less than its shard had held, or may have held.

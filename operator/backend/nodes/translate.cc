@@ -127,7 +127,10 @@ NodeMemory memory_of(const wire::Memory& in) {
   return {.limit = in.limit(),
           .maxmemory = in.maxmemory(),
           .evicts_any_key = in.evicts_any_key(),
-          .slot_bytes = {in.slot_bytes().begin(), in.slot_bytes().end()}};
+          .slot_bytes = {in.slot_bytes().begin(), in.slot_bytes().end()},
+          .data_bytes = in.data_bytes(),
+          .data_limit = in.data_limit(),
+          .evictable_keys = in.evictable_keys()};
 }
 
 NodeLoss loss_of(const wire::DataLoss& in) {
