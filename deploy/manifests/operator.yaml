@@ -54,39 +54,47 @@ spec:
     - jsonPath: .status.phase
       name: Phase
       type: string
+    - jsonPath: .status.dataSafety
+      name: Data
+      type: string
+    - jsonPath: .status.lastChecked
+      name: Checked
+      type: date
+    - jsonPath: .metadata.creationTimestamp
+      name: Age
+      type: date
     - jsonPath: .status.conditions[?(@.type=="Ready")].reason
       name: Reason
+      priority: 1
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Progressing")].reason
+      name: Change
+      priority: 1
+      type: string
+    - jsonPath: .status.tolerance.canLose
+      name: Can-Lose
       priority: 1
       type: string
     - jsonPath: .status.version
       name: Version
       priority: 1
       type: string
-    - jsonPath: .metadata.creationTimestamp
-      name: Age
-      type: date
-    - jsonPath: .status.conditions[?(@.type=="Progressing")].reason
-      name: Change
-      type: string
     - jsonPath: .status.backup.lastTime
       name: Backup
-      type: date
-    - jsonPath: .status.standby.state
-      name: Standby
-      type: string
-    - jsonPath: .status.standby.lagSeconds
-      name: Lag
-      type: integer
-    - jsonPath: .status.lastChecked
-      name: Checked
+      priority: 1
       type: date
     - jsonPath: .status.archive.lastCheckpoint
       name: Archive
+      priority: 1
       type: date
-    - jsonPath: .status.tolerance.canLose
-      name: Can-Lose
+    - jsonPath: .status.standby.state
+      name: Standby
       priority: 1
       type: string
+    - jsonPath: .status.standby.lagSeconds
+      name: Lag
+      priority: 1
+      type: integer
     name: v1
     schema:
       openAPIV3Schema:
@@ -1136,6 +1144,10 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              dataSafety:
+                description: The first of Lost, OnDisk, Unknown, InMemory, OneCopy,
+                  AtRisk and Safe that applies to the data.
+                type: string
               extraReplicaInShard:
                 description: This shard has one more replica while one of its nodes
                   restarts, moves or gets a new volume.

@@ -69,6 +69,7 @@ std::string status_json(const RedisCluster& cluster, const std::vector<Row>& row
   ordered_json out = {{"name", cluster.key.name},
                       {"phase", shut_down ? "Down" : to_string(cluster.status.phase)},
                       {"ready", ready && ready->status == ConditionStatus::kTrue},
+                      {"dataSafety", shut_down && cluster.status.data_safety != "Lost" ? "Unknown" : cluster.status.data_safety},
                       {"generation", cluster.generation},
                       {"observedGeneration", cluster.status.observed_generation},
                       {"moves", moves_json(cluster.status.moves)},

@@ -26,6 +26,8 @@ struct ConditionKind {
 inline constexpr ConditionKind kConditions[] = {
     {.type = "Ready", .is_good = true, .while_down = WhileDown::kFalse},
     {.type = "ShardDown"},
+    {.type = "MachineLost", .stalls = Stalls::kNever},
+    {.type = "MemoryFull", .stalls = Stalls::kNever},
     {.type = "Reconciling", .while_down = WhileDown::kFalse},
     {.type = "Stalled", .while_down = WhileDown::kFalse},
     {.type = "Progressing", .while_down = WhileDown::kFalse},

@@ -532,6 +532,7 @@ constexpr auto kFields<RedisClusterStatus> = std::tuple{
     Field("provenImage", &RedisClusterStatus::proven_image),
     Field("provenVersion", &RedisClusterStatus::proven_version),
     Field("tolerance", &RedisClusterStatus::tolerance),
+    Field("dataSafety", &RedisClusterStatus::data_safety),
     Field("shardsDown", &RedisClusterStatus::shards_down),
     Field("moves", &RedisClusterStatus::moves),
     Field("rebalanced", &RedisClusterStatus::rebalanced),

@@ -198,6 +198,8 @@ struct World {
   std::set<int> outdated_claim_templates;  // shards whose next pod would get an outdated volume
   std::string growing_volume;              // in words: a volume that lacks the spec's size; empty: none does
   std::set<int> hibernated_shards;
+  // Machines with nodes of this cluster that are not ready, and that nobody has declared powered off.
+  std::set<std::string> unready_machines;
   // These pods, or the next pods of some shard, are rendered for a release before kOldestRelease.
   std::set<InstanceId> old_pods;
   bool has_old_template = false;

@@ -322,6 +322,7 @@ struct RedisClusterStatus {
   std::optional<LiveStatus> live;  // none: not all nodes have had the same live settings yet
   TransfersStatus transfers;
   Tolerance tolerance;
+  std::string data_safety;  // one word, such as Safe or OneCopy
   std::vector<DownShard> shards_down;
   std::vector<ShardLoss> losses;  // the newest first; one for each shard at most
   std::vector<Condition> conditions;

@@ -130,6 +130,10 @@ std::vector<NodeId> forgotten_nodes_of(const Picture& picture, const std::vector
 // status_ready.cc: the conditions Ready and SlotsAssigned, without their times.
 Condition readiness(const Picture& picture);
 Condition slot_assignment(const Picture& picture);
+// status_safety.cc: status.dataSafety, given the phase and the conditions of the new status.
+std::string data_safety_of(const Picture& picture, const RedisClusterStatus& status);
+// status_memory.cc: the condition MemoryFull.
+std::optional<Hold> full_memory(const Picture& picture);
 // status_tolerance.cc: the cluster must serve every slot.
 Tolerance tolerance_of(const Picture& picture);
 // status_down.cc: the shards that have waited for a while, and for which this plan can do nothing.

@@ -176,6 +176,7 @@ RedisClusterStatus hibernating_status(const Picture& picture, const Draft& draft
   put("Progressing", !is_stopped, why);
   put("Reconciling", !is_stopped, why);
   put("Stalled", false, {"NotStalled", ""});
+  out.data_safety = data_safety_of(picture, out);
   return out;
 }
 

@@ -385,7 +385,7 @@ std::string Picture::silence_among(bool needed) const {
     const bool has_ended = std::ranges::count(observed.world.ended, member.id, &EndedRun::node) != 0;
     const bool never_ran = std::holds_alternative<Pending>(life) && (member.id.is_null() || has_ended);
     if (!member.wanted && (std::holds_alternative<Gone>(life) || never_ran)) continue;
-    if (!member.answers()) return fmt::format("{} does not answer ({})", member.str(), describe(life));
+    if (!member.answers()) return fmt::format("{} does not answer ({})", member.str(), words.life(*member.instance));
     if (member.status->loading) return member.str() + " is loading its data";
   }
   return "";

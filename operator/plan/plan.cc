@@ -11,6 +11,7 @@
 #include "operator/plan/foreign_claims.h"
 #include "operator/plan/hibernation.h"
 #include "operator/plan/last_copies.h"
+#include "operator/plan/lost_machines.h"
 #include "operator/plan/old_release.h"
 #include "operator/plan/replacement.h"
 #include "operator/plan/volumes.h"
@@ -100,6 +101,8 @@ Plan plan(const Observed& observed, const RedisCluster& desired, UnixMillis now)
   if (const auto seeds = unequal_hash_seeds(picture)) draft.hold(seeds->name, seeds->message);
   if (const auto settings = unequal_client_settings(picture)) draft.hold(settings->name, settings->message);
   if (const auto clocks = unequal_clocks(picture)) draft.hold(clocks->name, clocks->message);
+  if (const auto machines = describe_lost_machines(picture)) draft.hold(machines->name, machines->message);
+  if (const auto memory = full_memory(picture)) draft.hold(memory->name, memory->message);
   out.status = make_status(picture, draft, now);
   out.news = news_of(picture, out.status);
   if (auto retained = start_from_retained_claims(picture, draft)) out.news.push_back(std::move(*retained));

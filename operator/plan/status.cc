@@ -11,6 +11,7 @@
 #include "operator/plan/hibernation.h"
 #include "operator/plan/incomplete.h"
 #include "operator/plan/last_copies.h"
+#include "operator/plan/lost_machines.h"
 #include "operator/plan/standby.h"
 #include "operator/plan/transfers.h"
 #include "operator/plan/volumes.h"
@@ -96,6 +97,8 @@ class StatusMaker {
     if (const auto settings = unequal_client_settings(picture_)) put("SettingsDiffer", true, *settings);
     if (const auto clocks = unequal_clocks(picture_)) put("ClockSkew", true, *clocks);
     if (const auto lasting = lasting_reason(picture_)) put("NodeIncomplete", true, *lasting);
+    if (const auto machines = describe_lost_machines(picture_)) put("MachineLost", true, *machines);
+    if (const auto memory = full_memory(picture_)) put("MemoryFull", true, *memory);
     put_foreign_keys();
     if (const auto kept = copies_set_aside(picture_)) put("CopySetAside", true, *kept);
     // Each start, rollout and scale-out leaves a primary alone for a moment.
@@ -104,6 +107,7 @@ class StatusMaker {
     if (!out_.shards_down.empty()) put("ShardDown", true, describe_down_shards(out_.shards_down));
     put_moves(picture_, draft_, now_, out_);
     put_change(formed, unready ? unready : unfilled && !progress ? unfilled : degraded, progress);
+    out_.data_safety = data_safety_of(picture_, out_);
     return std::move(out_);
   }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "operator/plan/behaviours.h"
+#include "operator/plan/lost_machines.h"
 
 namespace guccho::ops {
 namespace {
@@ -63,6 +64,10 @@ std::vector<std::string> commands_to_forget_failed(const Picture& picture, const
 std::string command_for(const Picture& picture, const Member& at) {
   const Remedy remedy = wait_of(at).remedy;
   if (remedy == Remedy::kInspect) return picture.words.command(at.place, "INFO guccho");
+  // With proof that the missing nodes have ended, their pods can start elsewhere, and the operator can act. That may
+  // save the writes which the commands below give up. Only the remedy kForce depends on no voter of another shard.
+  const auto lost = lost_machines(picture, remedy == Remedy::kForce ? std::optional(at.place.shard) : std::nullopt);
+  if (!lost.empty()) return out_of_service_command(lost);
   if (remedy != Remedy::kForget && (at.status->role == Role::kReplica || at.status->awaiting_data)) {
     const char* order = remedy == Remedy::kForce ? "FORCE" : "TAKEOVER";
     return picture.words.command(at.place, fmt::format("CLUSTER FAILOVER {} ACCEPT-LOSS", order));
@@ -90,8 +95,10 @@ std::optional<DownShard> without_any_copy(const Picture& picture, const NodeId& 
   };
   if (before == nullptr || !std::ranges::all_of(picture.knowing(owner), misses_it)) return std::nullopt;
   const std::string name = picture.words.place(before->instance);
+  const auto lost = lost_machines(picture, before->instance.shard);
   return DownShard{before->instance.shard, "NoCopy", fmt::format("neither {} nor a replica of it answers", name),
-                   picture.observed.world.has_pods
+                   !lost.empty() ? out_of_service_command(lost)
+                   : picture.observed.world.has_pods
                        ? fmt::format("kubectl describe pod -n {} {}", picture.desired.key.namespace_name, name)
                        : "guccho status"};
 }
@@ -133,6 +140,7 @@ Hold describe_down_shards(const std::vector<DownShard>& shards) {
   const bool changes_cluster = first.command.contains("CLUSTER FAILOVER") || first.command.contains("CLUSTER FORGET");
   const char* lead = changes_cluster ? "If they have stopped for good, and you accept the loss of their last writes"
                                      : "This command shows more";
+  if (first.command.starts_with("kubectl taint")) lead = "If each Node in this command is powered off, say so";
   return {first.reason, fmt::format("shard {} is down{}: {}. Bring the missing nodes back. {}: {}", first.shard, others,
                                     first.cause, lead, first.command)};
 }

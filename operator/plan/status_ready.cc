@@ -103,8 +103,12 @@ Condition readiness(const Picture& picture) {
   for (const SilentOwner& owner : silent_owners(picture)) {
     unreached = only_unreached(picture, owner.id);
     if (unreached != nullptr) continue;
-    return not_ready("OwnerSilent",
-                     fmt::format("{}, owner of slots {}, does not answer", picture.words.node(owner.id), owner.slots));
+    std::string message =
+        fmt::format("{}, owner of slots {}, does not answer", picture.words.node(owner.id), owner.slots);
+    const NodeSummary* before = picture.remembered(owner.id);
+    if (before != nullptr && picture.observed.world.unready_machines.contains(before->machine))
+      message += fmt::format(" (its Node {} is not ready)", before->machine);
+    return not_ready("OwnerSilent", std::move(message));
   }
   if (auto fault = fault_of_answering(picture)) return std::move(*fault);
   if (unreached != nullptr) return unreachable(picture, *unreached);

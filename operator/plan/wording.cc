@@ -108,6 +108,11 @@ std::string Wording::node(const NodeId& id) const {
   return observed_.nodes.contains(before->instance) ? "the former node of " + name : name;
 }
 
+std::string Wording::life(const Instance& instance) const {
+  if (!observed_.world.unready_machines.contains(instance.host_name)) return describe(instance.life);
+  return fmt::format("its Node {} is not ready", instance.host_name);
+}
+
 std::string Wording::step(const Step& step) const {
   return std::visit(StepWords{*this, observed_.world}, step);
 }

@@ -17,6 +17,8 @@ class Wording {
   std::string place(InstanceId id) const;
   // By its place. A node that has none is named by its whole ID, which commands need.
   std::string node(const NodeId& id) const;
+  // Why the node of this instance may be silent: "its Node n2 is not ready".
+  std::string life(const Instance& instance) const;
   // "restart shop-0-1 with the current spec".
   std::string step(const Step& step) const;
   // The shell line that sends this command to the node in this place.

@@ -66,6 +66,27 @@ class DeletedDirectory(DataCase):
         self.assertNotEqual(cluster.node("2-1").id, old.id)
 
 
+class FullMemory(DataCase):
+    def test_it_is_a_condition_until_the_cluster_is_a_cache(self):
+        cluster = self.local(1, 1, config={"maxmemory": "4mb"}).up().wait_settled()
+        self.assertEqual(cluster.status()["dataSafety"], "Safe")
+        self.assertNotIn("MemoryFull", cluster.status()["conditions"])
+        with resp.Connection(cluster.node("0-0").port) as client:
+            self.assertIn("OOM", str(client.pipeline([("SET", n, VALUE) for n in range(500)])[-1]))
+        until(lambda: any(" NoRoomForWrites: " in line for line in cluster.events()), 30, "an event says so")
+        self.assertIn("shard 0 (0-0)", self.said(cluster, "MemoryFull"))
+
+        cluster.kill_operator()
+        cluster.write(config={"maxmemory": "4mb", "maxmemory-policy": "volatile-lru"})
+        cluster.up()
+        until(lambda: cluster.node("0-0").call("CONFIG", "GET", "maxmemory-policy")[1] == b"volatile-lru", 30, "it may evict")
+        self.assertEqual(cluster.condition("MemoryFull"), "True", "no key has an expiry")
+        with resp.Connection(cluster.node("0-0").port) as client:
+            client.pipeline([("EXPIRE", n, 3600) for n in range(500)])
+            self.assertEqual(client.pipeline([("SET", f"more{n}", VALUE, "EX", 3600) for n in range(100)]), ["OK"] * 100)
+        self.assertNotIn("MemoryFull", cluster.status()["conditions"])
+
+
 class LowerMaxmemory(DataCase):
     @slow
     def test_is_refused_until_the_cluster_is_a_cache(self):

@@ -203,6 +203,7 @@ class Reader {
     }
     add_claims(world);
     if (may_move_pod(world)) world.open_machines = open_machines(world);
+    world.unready_machines = unready_machines(world);
     return world;
   }
 
@@ -238,6 +239,17 @@ class Reader {
     return std::ranges::any_of(world.instances, [&](const Instance& instance) {
       return instance.stranded_since || !taken.emplace(instance.id.shard, instance.host_name).second;
     });
+  }
+
+  std::set<std::string> unready_machines(const World& world) const {
+    std::set<std::string> names;
+    for (const Instance& instance : world.instances) names.insert(instance.host_name);
+    for (const NodeSummary& node : cluster_.status.nodes) names.insert(node.machine);
+    std::erase_if(names, [&](const std::string& name) {
+      const json* host = machine(name);
+      return !host || text(condition(*host, "Ready"), {"status"}) == "True" || is_out_of_service(*host);
+    });
+    return names;
   }
 
   // Our pods tolerate the taints of the machines that they run on. The scheduler has the last word.

@@ -90,6 +90,7 @@ class Majority(ClusterCase):
         self.kubernetes.power_off(crowded)
         try:
             until(lambda: not ready(self.kubectl.get("node", crowded)), 60, f"{crowded} is missed")
+            self.assertIn(f"kubectl taint node {crowded} ", self.wait_condition("MachineLost")["message"])
             self.kubectl("taint", "node", crowded, "node.kubernetes.io/out-of-service=off:NoExecute")
             self.assertEqual(self.wait_condition("DataLost", seconds=180)["reason"], "MajorityLost")
             self.wait_condition("Ready")

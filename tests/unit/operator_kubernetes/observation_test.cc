@@ -96,6 +96,21 @@ TEST(Observation, ARunningPod) {
   EXPECT_TRUE(scene.look().instances[0].ready);
 }
 
+TEST(Observation, AMachineIsUnreadyUntilItIsOutOfService) {
+  Scene scene;
+  EXPECT_TRUE(scene.look().unready_machines.empty());
+  json lost = machine(false);
+  scene.objects.machines = only("m1", lost);
+  EXPECT_EQ(scene.look().unready_machines, std::set<std::string>{"m1"});
+  scene.objects.pods = {pod("shop-0-0", "uid-2", json::object(), "")};
+  EXPECT_EQ(scene.look().unready_machines, std::set<std::string>{"m1"}) << "the former pod may still run there";
+  lost["spec"]["taints"] = json::array({json{{"key", "node.kubernetes.io/out-of-service"}}});
+  scene.objects.machines = only("m1", lost);
+  EXPECT_TRUE(scene.look().unready_machines.empty());
+  scene.objects.machines = only("m2", machine(false));
+  EXPECT_TRUE(scene.look().unready_machines.empty()) << "the cluster has no node there";
+}
+
 TEST(Observation, APodIsGoingBeforeKubernetesDeletesIt) {
   Scene scene;
   json& set = scene.objects.stateful_sets[0];

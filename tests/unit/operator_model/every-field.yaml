@@ -168,6 +168,7 @@ status:
   volumes: {state: Replacing, size: 8Gi, storageClassName: fast}
   hibernation: {state: Waking, since: '2024-05-01T10:00:00.000Z'}
   podMove: {shard: 2, ordinal: 1, run: 4c1e/0, began: '2024-05-01T10:00:00.000Z', machines: 9f3a, excess: 1, over: true}
+  dataSafety: OneCopy
   tolerance: {canLose: Machine, limitedBy: the zone of c-0-0 is unknown}
   shardsDown:
     - {shard: 1, reason: NoMember, cause: c-1-1 has lost its primary, command: CLUSTER FAILOVER FORCE ACCEPT-LOSS}

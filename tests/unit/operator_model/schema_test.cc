@@ -101,9 +101,8 @@ TEST(Crd, NamesColumnsAndScale) {
   for (const json& column : version["additionalPrinterColumns"]) {
     if (!column.contains("priority")) columns.push_back(column["name"]);
   }
-  EXPECT_EQ(columns, (std::vector<std::string>{"Ready", "Primaries", "Replicas", "Phase", "Age", "Change",
-                                               "Backup", "Standby", "Lag",
-                                               "Checked", "Archive"}));
+  EXPECT_EQ(columns, (std::vector<std::string>{"Ready", "Primaries", "Replicas", "Phase", "Data", "Checked", "Age"}))
+      << "these always have a value, and fit into 100 columns with a name of 26 characters";
 }
 
 TEST(Yaml, ScalarTypes) {

@@ -29,16 +29,17 @@ spec:
         - {name: Primaries, type: integer, jsonPath: .status.primaries}
         - {name: Replicas, type: integer, jsonPath: .status.replicas}
         - {name: Phase, type: string, jsonPath: .status.phase}
-        - {name: Reason, type: string, priority: 1, jsonPath: '.status.conditions[?(@.type=="Ready")].reason'}
-        - {name: Version, type: string, priority: 1, jsonPath: .status.version}
-        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
-        - {name: Change, type: string, jsonPath: '.status.conditions[?(@.type=="Progressing")].reason'}
-        - {name: Backup, type: date, jsonPath: .status.backup.lastTime}
-        - {name: Standby, type: string, jsonPath: .status.standby.state}
-        - {name: Lag, type: integer, jsonPath: .status.standby.lagSeconds}
+        - {name: Data, type: string, jsonPath: .status.dataSafety}
         - {name: Checked, type: date, jsonPath: .status.lastChecked}
-        - {name: Archive, type: date, jsonPath: .status.archive.lastCheckpoint}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
+        - {name: Reason, type: string, priority: 1, jsonPath: '.status.conditions[?(@.type=="Ready")].reason'}
+        - {name: Change, type: string, priority: 1, jsonPath: '.status.conditions[?(@.type=="Progressing")].reason'}
         - {name: Can-Lose, type: string, priority: 1, jsonPath: .status.tolerance.canLose}
+        - {name: Version, type: string, priority: 1, jsonPath: .status.version}
+        - {name: Backup, type: date, priority: 1, jsonPath: .status.backup.lastTime}
+        - {name: Archive, type: date, priority: 1, jsonPath: .status.archive.lastCheckpoint}
+        - {name: Standby, type: string, priority: 1, jsonPath: .status.standby.state}
+        - {name: Lag, type: integer, priority: 1, jsonPath: .status.standby.lagSeconds}
       schema:
         openAPIV3Schema:
           type: object
@@ -1019,6 +1020,9 @@ spec:
                 rebalanced:
                   type: string
                   description: The last value of the annotation guccho.io/rebalance that was carried out.
+                dataSafety:
+                  type: string
+                  description: The first of Lost, OnDisk, Unknown, InMemory, OneCopy, AtRisk and Safe that applies to the data.
                 tolerance:
                   type: object
                   description: The largest loss after which the nodes would serve every slot again without the operator.
