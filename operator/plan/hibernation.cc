@@ -25,6 +25,29 @@ void enter_state(Draft& draft, HibernationState state, UnixMillis now) {
   if (!is_in_state(draft.hibernation, state)) draft.hibernation = Hibernation{state, now};
 }
 
+// The pod has no process, and waiting will not change that. So all that its node holds is in its files.
+bool cannot_run(const Picture& picture, const Member& member) {
+  if (member.instance == nullptr || member.answers()) return false;
+  if (std::holds_alternative<Gone>(member.instance->life)) return member.instance->crash_loop;
+  const auto keeps_pods_pending = [](const Trouble& trouble) {
+    return trouble.type == "ImageUnavailable" || trouble.type == "PodNotStarted" || trouble.type == "PodUnschedulable";
+  };
+  return std::holds_alternative<Pending>(member.instance->life) &&
+         std::ranges::any_of(picture.observed.world.troubles, keeps_pods_pending);
+}
+
+bool has_pod_that_cannot_run(const Picture& picture) {
+  return std::ranges::any_of(picture.members, [&](const Member& member) { return cannot_run(picture, member); });
+}
+
+// Some pods cannot run, and every other node answers, so the operator has checked that it can save its keys.
+bool lacks_only_pods_that_cannot_run(const Picture& picture) {
+  return picture.observed.world.complete && has_pod_that_cannot_run(picture) &&
+         std::ranges::all_of(picture.members, [&](const Member& member) {
+           return member.instance == nullptr || member.usable() || cannot_run(picture, member);
+         });
+}
+
 // A resource that is created with the field has no pods to stop.
 bool has_begun_to_stop(const Picture& picture) {
   const World& world = picture.observed.world;
@@ -66,6 +89,9 @@ bool wake_shards(const Picture& picture, Draft& draft, UnixMillis now) {
   const auto is_loading = [](const Member& member) { return member.answers() && member.status->loading; };
   const bool is_overdue = now - draft.hibernation.value_or(Hibernation()).since >= kLongestWakeUp &&
                           std::ranges::none_of(picture.members, is_loading);
+  // The pods come back with the spec that they had. If they cannot run with it, a corrected spec must not wait for
+  // them.
+  if (!is_overdue && has_pod_that_cannot_run(picture)) roll_out(picture, draft);
   if (!is_overdue && (!draft.hibernation_waits.empty() || !draft.steps.empty())) return true;
   draft.steps.clear();
   draft.hibernation_waits.clear();
@@ -74,6 +100,12 @@ bool wake_shards(const Picture& picture, Draft& draft, UnixMillis now) {
 }
 
 std::string change_before_hibernation(const Picture& picture, const Draft& draft) {
+  const auto transfer = running_transfer(picture.desired, picture.observed);
+  // No change can end without those pods, so the stop waits only for the work that goes on.
+  if (lacks_only_pods_that_cannot_run(picture)) {
+    if (std::ranges::any_of(picture.members, &Member::running_migration)) return "the slots move first";
+    return !draft.steps.empty() ? "other changes come first" : transfer ? transfer->message : "";
+  }
   if (picture.reshaping) return "the slots move first";
   // A stranded member may never return.
   const bool replaces = std::ranges::count(draft.replacements, Replacement::Why::kStranded, &Replacement::why) !=
@@ -81,7 +113,7 @@ std::string change_before_hibernation(const Picture& picture, const Draft& draft
   if (replaces || !draft.volumes_wait.empty() || draft.extra_replica || !draft.steps.empty())
     return "other changes come first";
   if (!picture.observed.world.complete || !picture.formed_before) return "the cluster forms first";
-  if (const auto transfer = running_transfer(picture.desired, picture.observed)) return transfer->message;
+  if (transfer) return transfer->message;
   for (const auto& [id, slots] : picture.owned()) {
     const Member* owner = picture.by_id(id);
     if (owner == nullptr || !owner->usable() || owner->status->awaiting_data)
@@ -102,8 +134,13 @@ std::optional<Hold> risk_of_hibernation(const Picture& picture) {
 }
 
 const Member* keeps_no_keys(const Picture& picture) {
-  const auto found = std::ranges::find_if(picture.members, [](const Member& member) {
-    if (!member.answers()) return false;
+  const auto found = std::ranges::find_if(picture.members, [&](const Member& member) {
+    if (!member.answers()) {
+      // The files of a pod without a claim end with it, and they may be the shard's only copy.
+      const Member* primary = picture.primary_of(member.place.shard);
+      return cannot_run(picture, member) && !member.instance->keeps_files && !member.id.is_null() &&
+             (primary == nullptr || !primary->usable());
+    }
     return !member.instance->keeps_files || member.status->persistence.empty() || member.status->persistence == "none";
   });
   return found == picture.members.end() ? nullptr : &*found;

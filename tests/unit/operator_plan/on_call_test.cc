@@ -199,5 +199,74 @@ TEST(Roles, AShardHasOnePrimary) {
   EXPECT_THAT(s.run().roles, ElementsAre(Pair(InstanceId{0, 1}, Role::kPrimary)));
 }
 
+void crash(Scene& s, InstanceId place) {
+  s.kill(place);
+  s.seen_failed(place);
+  s.instance(place).life = Gone{Evidence::kContainerTerminated, "OOMKilled, exit status 137"};
+  s.instance(place).crash_loop = true;
+}
+
+std::vector<std::string> steps_to_hibernate(Scene& s) {
+  s.desired.spec.hibernate = true;
+  std::vector<std::string> steps;
+  for (const Step& step : s.run().steps) steps.push_back(describe(step));
+  return steps;
+}
+
+TEST(Hibernation, StopsPodsThatCrash) {
+  Scene s = durable(2, 1);
+  for (const InstanceId place : {InstanceId{0, 0}, {0, 1}, {1, 0}, {1, 1}}) {
+    crash(s, place);
+    if (place.ordinal == 0) continue;
+    s.remember();
+    EXPECT_THAT(steps_to_hibernate(s), ElementsAre("hibernate shard 0", "hibernate shard 1"));
+    EXPECT_EQ(s.run().status.data_safety, "Unknown");
+    s.desired.spec.hibernate = false;
+  }
+  s.desired.spec.hibernate = true;
+  s.observed.world.hibernated_shards = {0, 1};
+  s.observed.world.instances.clear();
+  EXPECT_EQ(s.run().status.phase, Phase::kHibernated);
+  EXPECT_EQ(s.run().status.data_safety, "OnDisk");
+}
+
+TEST(Hibernation, StopsAClusterWhosePodsNeverStarted) {
+  Scene s = durable(1, 0);
+  s.desired.status = {};
+  s.silence({0, 0});
+  s.instance({0, 0}).life = Pending{"ContainerCreating"};
+  EXPECT_THAT(steps_to_hibernate(s), ElementsAre());
+  s.observed.world.troubles = {{"ImageUnavailable", "ErrImagePull", "not found"}};
+  EXPECT_THAT(steps_to_hibernate(s), ElementsAre("hibernate shard 0"));
+}
+
+TEST(Hibernation, WaitsForEachNodeThatMayHaveKeysInMemory) {
+  Scene s = durable(1, 1);
+  crash(s, {0, 0});
+  s.silence({0, 1});
+  EXPECT_THAT(steps_to_hibernate(s), ElementsAre());
+  crash(s, {0, 1});
+  s.instance({0, 1}).crash_loop = false;
+  EXPECT_THAT(steps_to_hibernate(s), ElementsAre()) << "after one crash it is about to start again";
+}
+
+TEST(Hibernation, KeepsACrashingPodThatHasTheOnlyFiles) {
+  Scene s = durable(1, 0);
+  crash(s, {0, 0});
+  s.instance({0, 0}).keeps_files = false;
+  EXPECT_THAT(steps_to_hibernate(s), ElementsAre());
+  EXPECT_THAT(message_of(s, "HibernationBlocked"), HasSubstr("c-0-0 does not save its keys on a volume"));
+}
+
+TEST(Hibernation, AWakeUpGivesACorrectedSpecToPodsThatCrash) {
+  Scene s = durable(1, 0);
+  s.desired.status.hibernation = Hibernation{Hibernation::State::kWaking, s.now};
+  s.desired.spec.resources.limits.memory = "1Gi";
+  crash(s, {0, 0});
+  const Plan plan = s.run();
+  EXPECT_THAT(plan.steps, Contains(testing::VariantWith<Restart>(testing::_)));
+  EXPECT_EQ(plan.status.hibernation, s.desired.status.hibernation);
+}
+
 }  // namespace
 }  // namespace guccho::ops::on_call_test
