@@ -37,7 +37,8 @@ bool has_serving_primary(const Picture& picture, int shard) {
 // If no node runs a pending pod's revision, that may be why no machine takes the pod.
 bool cannot_run_where_it_is(const Picture& picture, const Member& member) {
   if (member.answers() || member.instance == nullptr || !member.instance->stranded_since) return false;
-  return !std::holds_alternative<Pending>(member.instance->life) || CanaryTrial(picture).is_running(member.instance->revision);
+  return !std::holds_alternative<Pending>(member.instance->life) ||
+         CanaryTrial(picture).is_running(member.instance->revision);
 }
 
 std::optional<Why> reason_to_replace(const Picture& picture, const Draft& draft, const Member& member) {
