@@ -102,7 +102,7 @@ TEST(Crd, NamesColumnsAndScale) {
     if (!column.contains("priority")) columns.push_back(column["name"]);
   }
   EXPECT_EQ(columns, (std::vector<std::string>{"Ready", "Primaries", "Replicas", "Phase", "Data", "Checked", "Age"}))
-      << "these always have a value, and fit into 100 columns with a name of 26 characters";
+      << "these always have a value, and fit into 100 columns with a name of 22 characters";
 }
 
 TEST(Yaml, ScalarTypes) {
