@@ -678,14 +678,14 @@ spec:
                 description: The files that nodes keep, and their storage.
                 properties:
                   mode:
-                    default: none
                     description: 'What a node keeps on its storage. none: a node that
                       restarts gets its keys from a replica, and a shard that loses
                       all its nodes at once loses its keys. snapshot: a snapshot file,
                       saved from time to time and before an orderly end. log: the
                       append-only file, which is synced before each reply unless an
-                      in-sync replica runs on another machine. A new cluster of `guccho
-                      up` gets log.'
+                      in-sync replica runs on another machine. Without the field,
+                      a new cluster gets log, and so does one that gets its first
+                      storage.size. Any other keeps the mode that it has.'
                     enum:
                     - none
                     - snapshot
@@ -719,8 +719,10 @@ spec:
                       size:
                         description: Each node gets a PersistentVolumeClaim of this
                           size. A larger size grows the PVCs, and a smaller one replaces
-                          them. Without it the files end with the pod. It cannot be
-                          removed once a node uses a PVC. Not used locally.
+                          them. It cannot be removed once a node uses a PVC. Without
+                          it, a cluster that is new or whose mode changes from none
+                          gets three times limits.memory in whole Gi, or 8Gi without
+                          a limit. Not used locally.
                         pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                         x-kubernetes-int-or-string: true
                       storageClassName:
@@ -735,6 +737,13 @@ spec:
                 description: Pods of one shard are kept apart by Node and zone where
                   that is possible. Not used locally.
                 properties:
+                  replaceAfterSeconds:
+                    description: A pod gets a successor once its Node has not been
+                      Ready for this time, or once no Node has taken it with its volume
+                      for this time; 60 unless given. A change restarts no pod.
+                    format: int32
+                    minimum: 1
+                    type: integer
                   required:
                     default: false
                     description: 'true: a pod stays Pending rather than beside another
@@ -742,10 +751,10 @@ spec:
                     type: boolean
                   spread:
                     description: 'true: the pods of all shards are spread over Nodes
-                      and zones, and the operator moves a replica''s pod when that
-                      takes a majority of the voters off one Node. A change restarts
-                      the pods. Without it: status.spread, which is true for a new
-                      cluster.'
+                      and zones, and the operator replaces a pod when one Node has
+                      two copies of a shard, or a majority of the voters. A change
+                      restarts the pods. Without it: status.spread, which is true
+                      for a new cluster.'
                     type: boolean
                   topologyKey:
                     default: kubernetes.io/hostname
@@ -1029,9 +1038,9 @@ spec:
                 || self.tls.plaintext == ''Allow'''
             - fieldPath: .hibernate
               message: the keys would end with the pods. First set persistence.mode
-                and persistence.storage.size
-              rule: '!has(self.hibernate) || !self.hibernate || (self.persistence.mode
-                != ''none'' && has(self.persistence.storage.size))'
+                to log or snapshot
+              rule: '!has(self.hibernate) || !self.hibernate || !has(self.persistence.mode)
+                || self.persistence.mode != ''none'''
           status:
             default:
               observedGeneration: -1
@@ -1149,8 +1158,7 @@ spec:
                   AtRisk and Safe that applies to the data.
                 type: string
               extraReplicaInShard:
-                description: This shard has one more replica while one of its nodes
-                  restarts, moves or gets a new volume.
+                description: This shard has one more replica while its only node restarts.
                 format: int32
                 minimum: 0
                 type: integer
@@ -1391,8 +1399,7 @@ spec:
                       format: int32
                       type: integer
                     copySetAside:
-                      description: It has set keys aside, so a scale-in waits for
-                        it.
+                      description: It has set keys aside, so its files stay.
                       type: boolean
                     endNoticed:
                       description: When the operator first knew of that end.
@@ -1457,6 +1464,10 @@ spec:
                       description: It is an in-sync replica, which has each acknowledged
                         write.
                       type: boolean
+                    missedLoss:
+                      description: Its shard has lost data since it last answered,
+                        so its files stay.
+                      type: boolean
                     ordinal:
                       description: Its place in the shard, whatever its role.
                       format: int32
@@ -1510,6 +1521,27 @@ spec:
                 description: By deletionProtection, objects may lack their owner reference.
                   A deletion is refused meanwhile.
                 type: boolean
+              persistence:
+                description: The values in force, also where spec.persistence leaves
+                  them out.
+                properties:
+                  mode:
+                    description: What the nodes keep on their storage.
+                    enum:
+                    - none
+                    - snapshot
+                    - log
+                    type: string
+                  size:
+                    description: The size of each PVC. Absent without PVCs.
+                    type: string
+                  sizeIsChosen:
+                    description: The operator has chosen the size. It grows with the
+                      memory limit.
+                    type: boolean
+                required:
+                - mode
+                type: object
               phase:
                 description: Ready only when the cluster serves, every node is well,
                   and the whole spec is in force.
@@ -1522,7 +1554,7 @@ spec:
                 - Hibernated
                 type: string
               podMove:
-                description: The last attempt to move a replica's pod to another Node.
+                description: The last attempt to move a pod to another Node.
                 properties:
                   began:
                     format: date-time
@@ -1570,6 +1602,34 @@ spec:
                 description: The last value of the annotation guccho.io/rebalance
                   that was carried out.
                 type: string
+              replacements:
+                description: The pods that are being replaced. Each of their shards
+                  has one more pod meanwhile.
+                items:
+                  properties:
+                    ordinal:
+                      format: int32
+                      minimum: 0
+                      type: integer
+                    reason:
+                      enum:
+                      - Stranded
+                      - Asked
+                      - Drain
+                      - Volume
+                      - Placement
+                      type: string
+                    shard:
+                      format: int32
+                      minimum: 0
+                      type: integer
+                  required:
+                  - shard
+                  - ordinal
+                  - reason
+                  type: object
+                maxItems: 1000
+                type: array
               replicas:
                 description: Nodes that follow a primary.
                 format: int32
@@ -1677,13 +1737,14 @@ spec:
                     description: The size that the spec asked for.
                     type: string
                   state:
-                    description: With Unconfirmed and TooSmall, the condition StorageUnchanged
-                      says what to do.
+                    description: With Unconfirmed, TooSmall and Foreign, the condition
+                      Stalled says what to do.
                     enum:
                     - Current
                     - Unconfirmed
                     - TooSmall
                     - Replacing
+                    - Foreign
                     type: string
                   storageClassName:
                     description: The class that the spec asked for.
@@ -2249,7 +2310,7 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [get, list, watch, create, patch, delete]
-  # The operator creates pods and claims as a dry run, and really only while a shard gets its first volumes.
+  # The operator creates pods and claims as a dry run, and really for a successor and while a shard gets its first volumes.
   - apiGroups: ['']
     resources: [pods]
     verbs: [get, list, watch, create, patch, delete]

@@ -211,8 +211,8 @@ TEST(Observation, AnOnlyCopyBlocksTheDrainOfItsMachine) {
   ASSERT_EQ(trouble().size(), 1u);
   EXPECT_EQ(trouble()[0].type, "DrainBlocked");
   EXPECT_EQ(trouble()[0].message,
-            "machine m1 is cordoned, and pod shop-0-0 on it has the only copy of shard 0: its eviction is refused. Set "
-            "spec.replicasPerPrimary to 1 or more: the pod can go once a replica is in sync");
+            "machine m1 is cordoned, and pod shop-0-0 on it has the only copy of shard 0: its eviction is refused. The "
+            "pod can go once a successor on another machine is in sync: see that one has room");
 
   NodeSummary replica = scene.cluster.status.nodes[0];
   replica.id = *NodeId::parse(std::string(40, 'b'));
