@@ -26,13 +26,21 @@ std::string way_to_give_files_up(const Picture& picture, InstanceId place, bool 
                      has_volume ? "data-" : "", picture.words.place(place));
 }
 
+// Replies may have waited for no replica, and the node has not been heard since its role passed on.
+bool may_have_unreplicated_writes(const Picture& picture, const NodeSummary& node) {
+  if (node.role != Role::kPrimary || node.keys == 0 || picture.owns_slots(node.id)) return false;
+  const std::optional<Hold> risk = writes_at_risk(picture);
+  return picture.desired.spec.acknowledge == Acknowledge::kPrimary || (risk && risk->name != "NoLog");
+}
+
 // For files that end.
 std::optional<Hold> last_copy_in_files(const Picture& picture, const NodeSummary& node, bool has_volume) {
   if (const std::optional<Death> death = death_of(picture, node.id); death && death->data_gone) return std::nullopt;
   const auto kept = [&](const char* reason, std::string_view what) {
-    return Hold{reason,
-                fmt::format("{} {}. Start it. To give its files up instead: {}", picture.words.place(node.instance),
-                            what, way_to_give_files_up(picture, node.instance, has_volume))};
+    const Member* member = picture.at(node.instance);
+    const char* const start = member != nullptr && member->wanted ? "Start it" : "Scale out until it starts again";
+    return Hold{reason, fmt::format("{} {}. {}. To give its files up instead: {}", picture.words.place(node.instance),
+                                    what, start, way_to_give_files_up(picture, node.instance, has_volume))};
   };
   if (node.has_set_aside) return kept("KeysSetAside", "had set keys aside when it last answered");
   if (picture.desired.spec.persistence.mode == PersistenceMode::kNone || !picture.formed_before) return std::nullopt;
@@ -40,6 +48,8 @@ std::optional<Hold> last_copy_in_files(const Picture& picture, const NodeSummary
   if (node.missed_loss || has_new_loss(picture.memory, losses_of(picture, Draft(), picture.observed.world.at), shard))
     return kept("LostWritesInFiles",
                 fmt::format("may have the writes that shard {} has lost since it last answered", shard));
+  if (has_volume && picture.at(node.instance) != nullptr && may_have_unreplicated_writes(picture, node))
+    return kept("LostWritesInFiles", "was the primary when it last answered, and may have writes that no replica got");
   const bool shard_has_slots = picture.primary_of(shard) != nullptr || !picture.unowned().empty();
   if (!picture.owns_slots(node.id) && (!shard_has_slots || is_served_by_another(picture, node))) return std::nullopt;
   return kept("OnlyCopyInPod", fmt::format("does not run, and its files may be the only copy of shard {}", shard));

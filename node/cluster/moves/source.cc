@@ -142,8 +142,9 @@ void SlotMoves::on_arrival_query(const Node& sender, const bus::Claim& query) {
   const bool has_no_move = leaving_.peer != sender.id && acceptor_->claim_about(self_->id) == nullptr;
   // An accepted claim takes all of its slots from the source at once. So if this node still owns even a single slot of
   // the claim, the claim was not accepted.
-  const bool is_idle = query.from == self_->id && has_no_move && is_slot_owner(*self_) &&
-                       slots_->of(*self_)->intersects(SlotSet::of(query.moved));
+  // That holds only once this node has served since it started, since its volume may have returned from a snapshot.
+  const bool is_idle = query.from == self_->id && has_no_move && availability_->served_until() &&
+                       is_slot_owner(*self_) && slots_->of(*self_)->intersects(SlotSet::of(query.moved));
   links_->send_claim(sender, is_idle ? bus::ClaimBody::Step::kIdle : bus::ClaimBody::Step::kNews, query);
 }
 

@@ -38,6 +38,8 @@ guccho_run(whole_sweeps whole-sim COMMAND whole_sim --sweep --seeds 1..4 --share
 guccho_run(whole_leaving_voter whole-sim COMMAND whole_sim --change class --fault lost-volume --seed 2 --jobs 2)
 # A successor becomes the primary before it has taken the list of voters.
 guccho_run(whole_successor_without_list whole-sim COMMAND whole_sim --change drain --fault lost-volume --seed 1 --jobs 2)
+# The source of a move returns from a snapshot just after the voters have stored its claim.
+guccho_run(whole_forgotten_claim whole-sim COMMAND whole_sim --change leftover --fault old-volume --seed 1 --jobs 2)
 guccho_run(whole_quota whole-sim COMMAND whole_sim --change resize --fault quota --seeds 2..4 --share 4 --jobs 2)
 guccho_run(whole_quota_each_change whole-sim COMMAND whole_sim --fault quota --seed 1 --share 4 --jobs 2)
 guccho_run(whole_never_starts whole-sim COMMAND whole_sim --fault never-starts --seed 1 --share 4 --jobs 2)

@@ -28,7 +28,12 @@ void FakeWorld::evict_drained_pods() {
       ++size;
       others_ready += other_id != id && is_ready(other) ? 1 : 0;
     }
-    if (others_ready >= std::max(1, size - 1)) terminate(place, Ending::kRestart);
+    if (others_ready < std::max(1, size - 1)) continue;
+    // For a node that reports a loss, the eviction is a second fault: the operator may never read the report.
+    SimNode* node = nodes_.find(id);
+    if (const auto status = node != nullptr ? node->status() : std::nullopt; status && status->last_loss)
+      nodes_.cluster.as_fault([] {});
+    terminate(place, Ending::kRestart);
   }
 }
 

@@ -61,6 +61,16 @@ void FakeWorld::erase_claim(InstanceId place) {
   bound_to_.erase(place);
 }
 
+void FakeWorld::give_storage_up(InstanceId place) {
+  if (nodes_.find(place) != nullptr) return;
+  ++changes_;
+  forget_volume(place);
+  std::erase_if(left_, [&](const StorageInfo& storage) { return storage.place == place; });
+  if (!has_place(place)) return erase_claim(place);
+  places_.at(place).claim_deleted_at = nodes_.cluster.now();
+  terminate(places_.at(place), Ending::kRestart);
+}
+
 // A fault may strike the successor between the operator's look and its act, so this asks only for a pod with a machine.
 void FakeWorld::check_release(InstanceId place) {
   const auto successor = places_.find({place.shard, resource_.spec.shard_size()});

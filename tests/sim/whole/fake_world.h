@@ -56,6 +56,8 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   void cut_power(InstanceId place);     // as kill(), and its files lose some of the writes that were not synced
   void move_ports(InstanceId place);    // it gets another address at its next start
   void lose_storage(InstanceId place);  // kills it too: comes back as another node
+  // A person deletes the claim or the folder of a node that does not run.
+  void give_storage_up(InstanceId place);
   // As cut_power(), and the next process finds this volume.
   void restore_volume(InstanceId place, const sim::Volume& snapshot);
   bool has_place(InstanceId place) const { return places_.contains(place); }

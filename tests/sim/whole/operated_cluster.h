@@ -44,6 +44,7 @@ class OperatedCluster {
   void reconcile();
   void review_set_aside();
   void review_foreign_claims();
+  void review_kept_files();
 
   WorldClock clock_{world};
   std::unique_ptr<Reconciler> reconciler_;

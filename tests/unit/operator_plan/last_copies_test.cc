@@ -73,6 +73,17 @@ TEST(LastCopies, AStrandedVolumeStaysAfterItsShardHasLostWrites) {
   }
 }
 
+TEST(LastCopies, TheVolumeOfASilentFormerPrimaryStaysIfRepliesWaitedForNoReplica) {
+  for (const Acknowledge mode : {Acknowledge::kReplica, Acknowledge::kPrimary}) {
+    Scene s = with_stranded_replica();
+    s.desired.spec.acknowledge = mode;
+    NodeSummary& before = *std::ranges::find(s.desired.status.nodes, kReplica, &NodeSummary::instance);
+    before.role = Role::kPrimary;
+    before.keys = 10;
+    EXPECT_EQ(testing::Value(words(s.run()), Contains(StartsWith("replace the volume"))), mode == Acknowledge::kReplica);
+  }
+}
+
 TEST(LastCopies, TheStorageOfARemovedPlaceStaysWithItsSetAsideKeys) {
   Scene s = of_pods(1, /*has_volumes=*/true);
   s.desired.spec.replicas_per_primary = 0;
