@@ -149,6 +149,17 @@ TEST_F(Replacements, TheOnlyCopyLeavesADrainedMachine) {
   EXPECT_NE(world().instance({0, 0}).host_name, machine);
 }
 
+TEST_F(Replacements, AShardReturnsToNoReplicasWhileItsFirstPodIsStranded) {
+  start(with_volumes(1, 1));
+  spec().placement.replace_after_seconds = 3600;
+  world().drain_machine(world().instance({0, 0}).host_name);
+  d_->rounds(50);
+  spec().replicas_per_primary = 0;
+  spec().placement.replace_after_seconds = 1;
+  EXPECT_EQ(fewest_copies_in(300), 1);
+  expect_whole();
+}
+
 TEST_F(Replacements, AMachineThatReturnsInTimeKeepsItsVolumes) {
   start(with_volumes(1, 1));
   const std::string machine = world().instance(place_of(Role::kReplica)).host_name;

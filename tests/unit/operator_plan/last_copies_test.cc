@@ -80,7 +80,8 @@ TEST(LastCopies, TheVolumeOfASilentFormerPrimaryStaysIfRepliesWaitedForNoReplica
     NodeSummary& before = *std::ranges::find(s.desired.status.nodes, kReplica, &NodeSummary::instance);
     before.role = Role::kPrimary;
     before.keys = 10;
-    EXPECT_EQ(testing::Value(words(s.run()), Contains(StartsWith("replace the volume"))), mode == Acknowledge::kReplica);
+    EXPECT_EQ(testing::Value(words(s.run()), Contains(StartsWith("replace the volume"))),
+              mode == Acknowledge::kReplica);
   }
 }
 
