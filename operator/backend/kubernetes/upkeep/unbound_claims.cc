@@ -17,7 +17,7 @@ namespace {
 constexpr Millis kLongestProvisioning = std::chrono::minutes(1);
 
 std::string ways_out(const RedisCluster& cluster) {
-  const std::string other_class =
+  const char* const other_class =
       "Set spec.persistence.storage.storageClassName to a class of `kubectl get storageclass`";
   if (!std::ranges::all_of(cluster.status.nodes, &std::string::empty, &NodeSummary::volume)) return other_class;
   return fmt::format("{}. To keep the keys in memory only, set spec.persistence.mode to none{}", other_class,
