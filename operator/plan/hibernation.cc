@@ -8,6 +8,7 @@
 
 #include "operator/plan/archive.h"
 #include "operator/plan/transfers.h"
+#include "operator/plan/volumes.h"
 
 namespace guccho::ops {
 namespace {
@@ -110,8 +111,8 @@ std::string change_before_hibernation(const Picture& picture, const Draft& draft
   // A stranded member may never return.
   const bool replaces = std::ranges::count(draft.replacements, Replacement::Why::kStranded, &Replacement::why) !=
                         std::ssize(draft.replacements);
-  if (replaces || !draft.volumes_wait.empty() || draft.extra_replica || !draft.steps.empty())
-    return "other changes come first";
+  const bool changes_volumes = is_replacing_volumes(draft) && !draft.volumes_blocked;
+  if (replaces || changes_volumes || draft.extra_replica || !draft.steps.empty()) return "other changes come first";
   if (!picture.observed.world.complete || !picture.formed_before) return "the cluster forms first";
   if (transfer) return transfer->message;
   for (const auto& [id, slots] : picture.owned()) {

@@ -128,6 +128,16 @@ class Loopback(contextlib.ExitStack):
             for ordinal in range(stateful_set["spec"]["replicas"]):
                 self._start_pod(stateful_set, f"{cluster}-{shard}-{ordinal}")
 
+    def _bind_claim(self, template: Object, pod: str) -> Object:
+        """Makes a bound PVC for the pod, and returns the pod's volume."""
+        volume, spec = template["metadata"]["name"], template["spec"]
+        name = f"{volume}-{pod}"
+        self.call("POST", f"{CORE}/persistentvolumeclaims",
+                  {"metadata": {**template["metadata"], "name": name}, "spec": {**spec, "volumeName": name}})
+        self.call("PATCH", f"{CORE}/persistentvolumeclaims/{name}/status",
+                  {"status": {"phase": "Bound", "capacity": spec["resources"]["requests"]}})
+        return {"name": volume, "persistentVolumeClaim": {"claimName": name}}
+
     def _start_pod(self, stateful_set: Object, name: str) -> None:
         number, template = len(self.nodes), stateful_set["spec"]["template"]
         address = f"{self._network}.{number // 250}.{number % 250 + 1}"
@@ -135,9 +145,11 @@ class Loopback(contextlib.ExitStack):
                  "name": stateful_set["metadata"]["name"], "uid": stateful_set["metadata"]["uid"]}
         labels = {**template["metadata"]["labels"], "statefulset.kubernetes.io/pod-name": name,
                   "apps.kubernetes.io/pod-index": name[-1], "controller-revision-hash": f"{owner['name']}-0123456789"}
+        claims = [self._bind_claim(each, name) for each in stateful_set["spec"].get("volumeClaimTemplates", [])]
         pod = self.call("POST", f"{CORE}/pods", {
             "metadata": {**template["metadata"], "name": name, "labels": labels, "ownerReferences": [owner]},
-            "spec": {**template["spec"], "nodeName": machines.machine_name(number % self.machine_count)}})
+            "spec": {**template["spec"], "volumes": [*template["spec"]["volumes"], *claims],
+                     "nodeName": machines.machine_name(number % self.machine_count)}})
         container, home = pod["spec"]["containers"][0], self.folder / name
         words = {"$(POD_IP)": address, "$(POD_NAME)": name,
                  **{each["mountPath"]: str(home / each["name"]) for each in container["volumeMounts"]}}

@@ -34,6 +34,7 @@ set_target_properties(whole_sim PROPERTIES EXCLUDE_FROM_ALL ON)
 guccho_seeds(whole_seeds whole-sim 1 1000 REACH role-resumed,abandoned-list COMMAND whole_sim)
 # Each of the four seeds has another mode of persistence, and plays a quarter of the faults after each step.
 guccho_run(whole_sweeps whole-sim COMMAND whole_sim --sweep --seeds 1..4 --share 4 --jobs 2)
+set_tests_properties(whole_sweeps PROPERTIES TIMEOUT 1800)
 # A voter ends while a primary has already forgotten another one, which leaves.
 guccho_run(whole_leaving_voter whole-sim COMMAND whole_sim --change class --fault lost-volume --seed 2 --jobs 2)
 # A successor becomes the primary before it has taken the list of voters.

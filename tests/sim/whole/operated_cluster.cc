@@ -58,13 +58,14 @@ void OperatedCluster::reconcile() {
 // them up, and the ledger counts that as part of the fault.
 void OperatedCluster::review_kept_files() {
   constexpr Millis kTimeToDecide{3000};
-  if (!nodes().last_fault()) return;
   const RedisClusterStatus& status = world.resource().status;
   for (const char* type : {"ScaleInBlocked", "ReplacementBlocked"}) {
     const Condition* kept = status.condition(type);
     if (kept == nullptr || !kept->message.contains("To give its files up") || kept->reason == "OnlyCopyInPod" ||
         world.now() - kept->last_transition < kTimeToDecide)
       continue;
+    // Without a fault, only a primary that has ended while the operator was away may be in doubt.
+    if (!nodes().last_fault() && !kept->message.contains("was the primary")) continue;
     const std::string_view pod = std::string_view(kept->message).substr(0, kept->message.find(' '));
     for (const NodeSummary& node : status.nodes) {
       if (pod.ends_with(node.instance.str())) nodes().as_fault([&] { world.give_storage_up(node.instance); });
