@@ -79,8 +79,8 @@ class Run {
   bool demand_settled(const char* invariant) {
     if (!is_waiting_ && cluster_.settle(kTimeToSettle)) return true;
     // Where each machine has a copy of each shard, every member needs a successor of its own, which takes longer.
-    if (!is_waiting_ && replaces_volumes(cluster_.world.resource().status) && cluster_.settle(kTimeToSettle))
-      return true;
+    const bool changes_class = !cluster_.spec().persistence.storage.storage_class.empty();
+    if (!is_waiting_ && changes_class && cluster_.settle(kTimeToSettle)) return true;
     if (!is_waiting_ && checker_.faults() > 0 && return_stranded_copy() && cluster_.settle(kTimeToSettle)) return true;
     // A node may have had no room to set the keys of such slots aside. A scale-in must then keep that node.
     const bool keeps_taken_keys = checker_.has_taken_slots() && cluster_.has_shown("ForeignKeys");
