@@ -159,7 +159,7 @@ def processes() -> list[Json]:
         row(30, "Processes"),
         Panel(12, "CPU", "100 % is one core").graph("percentunit", pods(narrowed(q.CPU))),
         Panel(32, "Turn of a worker, 99th percentile").graph("s", pods(f"histogram_quantile(0.99, {turns})")),
-        Panel(33, "Time with all workers parked", "Commands on keys of several workers, and some others, run while all "
+        Panel(33, "Time with all workers parked", "FLUSHALL, CONFIG SET and changes of slots run while all "
               "workers wait").graph("percentunit", pods(rate(chosen("guccho_exclusive_seconds_total")))),
         Panel(9, "Connected clients").graph("short", pods(chosen("redis_connected_clients")), COUNTS),
         Panel(16, "Network").graph("Bps", {name: total_rate(f"redis_net_{name}put_bytes_total") for name in ("in", "out")}),

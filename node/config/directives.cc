@@ -121,7 +121,7 @@ constexpr Directive kDirectives[] = {
     one_of<&Config::router_read_from>("router-read-from", kPlain, "primary, replica, nearest",
                                       "where the router port reads; nearest: at this node, else in its zone"),
     one_of<&Config::pipeline_order>("pipeline-order", kPlain, "slot, wakeups, strict",
-                                    "which commands of a pipeline wait for earlier ones of other slots: "
+                                    "which commands of a pipeline wait for earlier ones at other nodes: "
                                     "none, those that delete or can wake a client, or all"),
     text<&Config::sentinel_names>("sentinel-names", kPlain,
                                   "the names that SENTINEL MASTERS lists, with commas between"),
@@ -159,7 +159,7 @@ constexpr Directive kDirectives[] = {
     one_of<&Config::acl_pubsub_default>("acl-pubsub-default", kPlain, "allchannels, resetchannels",
                                         "channels that new users may use"),
     number<&Config::io_threads>("io-threads", kImmutable, 1, 128,
-                                "worker threads, each with its own slots; default: the CPU limit, at most 16"),
+                                "worker threads, which run commands side by side; default: the CPU limit, at most 16"),
     special("client-output-buffer-limit", Kind::kList, kManyArguments | kRepeatable, fields::read_buffer_limits,
             fields::print_buffer_limits, "class hard soft seconds, for normal, replica and pubsub"),
     memory<&Config::client_query_buffer_limit>("client-query-buffer-limit", kPlain, kMiB, kAny,

@@ -11,7 +11,7 @@
 namespace guccho::config {
 namespace {
 
-// Each further worker means more hand-overs between workers, and keeps free pages of its own.
+// Each further worker's partition keeps free pages of its own.
 constexpr uint64_t kMaxWorkers = 16;
 constexpr uint64_t kMemoryPerWorker = uint64_t{64} << 20;
 

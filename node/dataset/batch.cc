@@ -61,15 +61,6 @@ void Batch::add_record(uint64_t position, Place place, rdb::Record&& record, siz
 }
 
 void Batch::apply(Worker& worker) {
-  apply_all([&](Slot) -> Worker& { return worker; });
-}
-
-void Batch::apply(Host& node) {
-  apply_all([&](Slot slot) -> Worker& { return node.worker(node.owner_of(slot)); });
-}
-
-template <class WorkerOf>
-void Batch::apply_all(WorkerOf worker_of) {
   std::array<const store::Keyspace*, kFetchedTogether> keyspaces{};
   std::vector<std::string_view> strings;
   std::vector<store::KeyRef> keys;
@@ -79,7 +70,7 @@ void Batch::apply_all(WorkerOf worker_of) {
     strings.clear();
     keys.clear();
     for (const Item& item : group) {
-      const store::Keyspace& keyspace = worker_of(item.place.slot).databases()[item.place.db];
+      const store::Keyspace& keyspace = worker.databases_of(item.place.slot)[item.place.db];
       keyspaces[keys.size()] = &keyspace;
       for (uint32_t i = 0; i < item.strings; ++i) {
         uint32_t length = 0;
@@ -93,7 +84,7 @@ void Batch::apply_all(WorkerOf worker_of) {
     for (size_t i = 0; i < keys.size(); ++i) keyspaces[i]->prefetch_entry(keys[i]);
     std::span<const std::string_view> rest = strings;
     for (size_t i = 0; i < group.size(); ++i) {
-      apply(worker_of(keys[i].slot), group[i], keys[i], rest.first(group[i].strings));
+      apply(worker, group[i], keys[i], rest.first(group[i].strings));
       rest = rest.subspan(group[i].strings);
     }
   }

@@ -1,6 +1,7 @@
 // What a dealing thread gives a worker at once: commands of a stream, or records of an RDB.
 #pragma once
 
+#include <algorithm>
 #include <deque>
 #include <functional>
 #include <span>
@@ -46,10 +47,14 @@ class Batch {
   void count_memory() { memory_.hold(bytes()); }
   Wakeup& applied() const { return feedback_.applied; }
 
-  // On the worker's thread.
+  // The workers whose partitions it needs, beside that of the worker that gets it.
+  void add_partition(uint16_t worker) {
+    if (!std::ranges::contains(partitions_, worker)) partitions_.push_back(worker);
+  }
+  std::span<const uint16_t> partitions() const { return partitions_; }
+
+  // On the worker's thread, or inside the exclusive section.
   void apply(Worker& worker);
-  // Inside the exclusive section: the items may be of any workers.
-  void apply(Host& node);
 
  private:
   static constexpr size_t kEmptyBytes = 768;  // with the first block of records_
@@ -66,14 +71,13 @@ class Batch {
   };
 
   void add(Item item, std::span<const std::string_view> strings);
-  template <class WorkerOf>
-  void apply_all(WorkerOf worker_of);
   void apply(Worker& worker, const Item& item, const store::KeyRef& key, std::span<const std::string_view> strings);
 
   const Feedback& feedback_;
   std::vector<Item> items_;
   resp::Buffer strings_;             // each as a length of 32 bits and its bytes
   std::deque<rdb::Record> records_;  // of the items of kind kRecord
+  std::vector<uint16_t> partitions_;
   size_t record_bytes_ = 0;
   bool has_only_short_commands_ = true;
   MemoryReservation memory_{MemoryUse::kLoads};

@@ -30,6 +30,15 @@ void Dealer::deliver(int64_t start) {
   push();
 }
 
+void Dealer::apply_alone(std::unique_ptr<Batch> batch, int64_t start) {
+  deliver(start);
+  wait_until_applied();
+  const uint16_t worker = batch->partitions().front();
+  ways_[worker].filling = std::move(batch);
+  deliver(start);
+  wait_until_applied();
+}
+
 void Dealer::drop_filling() {
   for (Way& way : ways_) way.filling.reset();
 }

@@ -22,6 +22,8 @@ class Dealer {
   Batch& batch_for(Slot slot);
   // Sends the batches that were filled. They come from behind the position `start` of their stream.
   void deliver(int64_t start = 0);
+  // Applies a batch that needs several partitions, behind all others and before any later one. It blocks.
+  void apply_alone(std::unique_ptr<Batch> batch, int64_t start);
   // Forgets the batches that were filled and not delivered.
   void drop_filling();
   // Sends what the workers had no room for.

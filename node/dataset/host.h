@@ -45,9 +45,11 @@ class Worker {
   virtual uint64_t applied_batches() const = 0;
   virtual void wake() = 0;
 
-  // ---- the worker's thread, or anybody inside the exclusive section ----
+  // ---- the worker's thread with its partition, or anybody inside the exclusive section ----
 
   virtual Databases& databases() = 0;
+  // While it applies a batch, it also has the partitions that the batch names.
+  virtual Databases& databases_of(Slot slot) = 0;
   // Runs a command as a replica does. Returns its error, which is valid until the next call, or an empty text.
   virtual std::string_view apply(Source source, const commands::CommandSpec& spec,
                                  std::span<const std::string_view> args, Place place) = 0;

@@ -42,14 +42,13 @@ void StreamApplier::take(std::span<const std::string_view> args, uint64_t positi
   if (!is_to_be_applied(command, args)) return;
   find_place(command, args);
   if (!in_transaction_ && bytes_of(args) >= kLongCommand) {
-    apply_in_section();
+    apply_joint();
     return in_section([&] { apply_now(command, args); });
   }
   if (!in_transaction_) {
-    Batch& batch = batch_for(command, !command.worker);
-    batch.add_command(position, command.place, *command.spec, args, command.key);
+    const Batch& batch = add(command, args, !command.worker);
     // A script may take any time, and nobody is answered during a section.
-    return for_section_ && command.spec->group == "scripting" ? apply_in_section() : pass_on_if_full(batch);
+    return joint_ && command.spec->group == "scripting" ? apply_joint() : pass_on_if_full(batch);
   }
   transaction_.push_back({command, args.size()});
   for (const std::string_view arg : args) {
@@ -119,7 +118,7 @@ void StreamApplier::take_note(uint64_t position, std::string_view text) {
     return;
   }
   if (!text.starts_with(kIntakePing)) return node_.note_receipt(text);
-  apply_in_section();
+  apply_joint();
   in_section([&] { node_.set_intake_mark(IntakeMark::read(text.substr(kIntakePing.size()))); });
 }
 
@@ -130,6 +129,7 @@ void StreamApplier::find_place(Command& command, std::span<const std::string_vie
   command.key = spec.one_key ? 1 : keys_.front().index;
   command.place.slot = key_slot(args[command.key]);
   command.worker = node_.owner_of(command.place.slot);
+  command.has_keys = true;
   if (spec.one_key) return;
   for (const commands::KeyPosition& k : std::span(keys_).subspan(1)) {
     const Slot slot = key_slot(args[k.index]);
@@ -142,18 +142,28 @@ void StreamApplier::find_place(Command& command, std::span<const std::string_vie
   command.worker.reset();
 }
 
-Batch& StreamApplier::batch_for(const Command& command, bool needs_section) {
-  if (needs_section && !for_section_) for_section_ = std::make_unique<Batch>(dealer_.feedback());
-  return for_section_ ? *for_section_ : dealer_.batch_for(command.place.slot);
+Batch& StreamApplier::add(const Command& command, std::span<const std::string_view> args, bool is_joint) {
+  if (is_joint && !joint_) joint_ = std::make_unique<Batch>(dealer_.feedback());
+  Batch& batch = joint_ ? *joint_ : dealer_.batch_for(command.place.slot);
+  batch.add_command(command.position, command.place, *command.spec, args, command.key);
+  if (!joint_) return batch;
+  if (command.worker) {
+    batch.add_partition(*command.worker);
+  } else if (!command.has_keys || command.place.reach == commands::Reach::kAll) {
+    joint_needs_section_ = true;
+  } else if (commands::find_keys(*command.spec, args, keys_)) {
+    for (const commands::KeyPosition& key : keys_) batch.add_partition(node_.owner_of(key_slot(args[key.index])));
+  }
+  return batch;
 }
 
 // A batch is applied at once, while the replica's clients wait.
 void StreamApplier::pass_on_if_full(const Batch& batch) {
   constexpr size_t kMostCommands = 256;
-  constexpr size_t kMostInSection = 1024;
-  constexpr size_t kMostBytesInSection = size_t{2} << 20;
-  if (for_section_) {
-    if (batch.size() >= kMostInSection || batch.bytes() >= kMostBytesInSection) apply_in_section();
+  constexpr size_t kMostJoint = 1024;
+  constexpr size_t kMostJointBytes = size_t{2} << 20;
+  if (joint_) {
+    if (batch.size() >= kMostJoint || batch.bytes() >= kMostJointBytes) apply_joint();
   } else if (batch.size() >= kMostCommands && dealer_.feedback().source == Source::kPrimary) {
     dealer_.deliver(read_offset_);
   }
@@ -182,7 +192,7 @@ void StreamApplier::drop_transaction() {
 void StreamApplier::apply_transaction() {
   // No client reads while a file is loaded, so there the workers need not keep step.
   const bool watched = dealer_.feedback().source == Source::kPrimary;
-  const bool needs_section = std::ranges::any_of(transaction_, [&](const Queued& q) {
+  const bool is_joint = std::ranges::any_of(transaction_, [&](const Queued& q) {
     return !q.command.worker || (watched && q.command.worker != transaction_.front().command.worker);
   });
   const auto for_each_command = [this](const auto& visit) {
@@ -196,7 +206,7 @@ void StreamApplier::apply_transaction() {
   Batch* batch = nullptr;
   // No snapshot may be cut between a transaction's writes and its checkpoints.
   if (queued_bytes_.size() >= kLongCommand || !queued_checkpoints_.empty() || queued_catalog_) {
-    apply_in_section();
+    apply_joint();
     in_section([&] {
       for_each_command([&](const Command& command) { apply_now(command, args_); });
       node_.update_checkpoints(queued_checkpoints_);
@@ -204,20 +214,18 @@ void StreamApplier::apply_transaction() {
       if (!loaded) refuse(queued_catalog_->first, "PING", loaded.error().text);
     });
   } else {
-    for_each_command([&](const Command& command) {
-      batch = &batch_for(command, needs_section);
-      batch->add_command(command.position, command.place, *command.spec, args_, command.key);
-    });
+    for_each_command([&](const Command& command) { batch = &add(command, args_, is_joint); });
   }
   for (const auto& [position, record] : queued_records_) take_commit_record(position, record);
   clear_transaction();
   if (batch != nullptr) pass_on_if_full(*batch);
 }
 
-void StreamApplier::apply_in_section() {
-  if (!for_section_) return;
-  const std::unique_ptr<Batch> batch = std::move(for_section_);
-  in_section([&] { batch->apply(node_); });
+void StreamApplier::apply_joint() {
+  if (!joint_) return;
+  std::unique_ptr<Batch> batch = std::move(joint_);
+  if (!std::exchange(joint_needs_section_, false)) return dealer_.apply_alone(std::move(batch), read_offset_);
+  in_section([&] { batch->apply(node_.worker(0)); });
 }
 
 void StreamApplier::in_section(const std::function<void()>& work) {
@@ -237,12 +245,12 @@ void StreamApplier::apply_now(const Command& command, std::span<const std::strin
 }
 
 void StreamApplier::advance(int64_t bytes) {
-  apply_in_section();
+  apply_joint();
   dealer_.deliver(std::exchange(read_offset_, read_offset_ + bytes));
 }
 
 void StreamApplier::settle() {
-  apply_in_section();
+  apply_joint();
   dealer_.deliver(read_offset_);
   dealer_.wait_until_applied();
 }

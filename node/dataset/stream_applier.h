@@ -1,7 +1,8 @@
 // Applying a stream of commands, the primary's or an AOF's: they are dealt out to the workers by slot. A transaction of
-// one worker is one stretch of its batch, which nothing interrupts; what is not of one worker takes the exclusive
-// section, after everything before it was applied. The commands behind it share that section. A long command
-// or transaction takes a section too, where it runs from the bytes that hold it, so that no batch needs a copy.
+// one worker is one stretch of its batch, which nothing interrupts; what is not of one worker begins a *joint*
+// batch, which runs after everything before it was applied. The commands behind it share that batch. One worker applies
+// it with the partitions of its keys, or the exclusive section does if a command has no keys. A long command or
+// transaction takes a section too, where it runs from the bytes that hold it, so that no batch needs a copy.
 //
 // A primary's stream may leave database 0 only inside a transaction. So it is in database 0 wherever it can be cut: by
 // a lost link, a promotion, or a new file.
@@ -56,6 +57,7 @@ class StreamApplier {
     const commands::CommandSpec* spec = nullptr;
     Place place = {};
     std::optional<uint16_t> worker = {};  // that has all its keys
+    bool has_keys = false;
     size_t key = 0;                       // index of the first one
   };
   struct Queued {
@@ -70,9 +72,10 @@ class StreamApplier {
   void take_note(uint64_t position, std::string_view text);
   void take_commit_record(uint64_t position, std::string_view record);
   void find_place(Command& command, std::span<const std::string_view> args);
-  Batch& batch_for(const Command& command, bool needs_section);
+  // Puts the command into the joint batch if there is one, or if `is_joint`.
+  Batch& add(const Command& command, std::span<const std::string_view> args, bool is_joint);
   void pass_on_if_full(const Batch& batch);
-  void apply_in_section();
+  void apply_joint();
   void in_section(const std::function<void()>& work);
   // Inside the section.
   void apply_now(const Command& command, std::span<const std::string_view> args);
@@ -89,7 +92,8 @@ class StreamApplier {
   std::string queued_checkpoints_;
   std::vector<std::pair<uint64_t, std::string>> queued_records_;  // of commits, with their positions
   Database db_;
-  std::unique_ptr<Batch> for_section_;
+  std::unique_ptr<Batch> joint_;
+  bool joint_needs_section_ = false;
   std::vector<std::string_view> args_;       // scratch
   std::vector<commands::KeyPosition> keys_;  // scratch
   bool acknowledgement_requested_ = false;

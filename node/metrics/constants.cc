@@ -29,7 +29,7 @@ constexpr Reason kReasons[] = {
     {"expiry reads what is due and takes no samples", "expired_stale_perc"},
     {"a replica takes no writes of its own", "slave_expires_tracked_keys"},
     {"each worker does its own reads and writes", "io_threaded_reads_processed io_threaded_writes_processed"},
-    {"queues between workers grow as needed", "handover_queue_full"},
+    {"each command runs on the worker of its connection", "handover_commands handover_queue_full"},
     {"every payload is checked, and none is counted", "dump_payload_sanitizations"},
     {"the node does not measure it yet",
      "total_eviction_exceeded_time current_eviction_exceeded_time current_active_defrag_time migrate_cached_sockets "

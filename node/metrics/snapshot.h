@@ -299,7 +299,7 @@ struct WorkerTotals {
   uint64_t redirects_moved = 0, redirects_ask = 0;
   uint64_t errors = 0;
   std::map<std::string, uint64_t, std::less<>> errors_by_prefix;
-  uint64_t handover_batches = 0, handover_commands = 0;
+  uint64_t handover_batches = 0, partition_waits = 0, partition_wait_nanos = 0;
   uint64_t memory_waits = 0, memory_refusals = 0;
   uint64_t exclusive_sections = 0, exclusive_nanos = 0;
   HistogramTotals exclusive_latency;

@@ -110,8 +110,9 @@ struct alignas(kCacheLine) WorkerStats {
   SlotUsageTable slots;
 
   // Between workers.
-  Counter handover_batches;   // pushed to another worker's queue
-  Counter handover_commands;  // commands in them
+  Counter handover_batches;      // put into another worker's mailbox
+  Counter partition_waits;       // commands that met a busy partition
+  Counter partition_wait_nanos;  // for which the thread slept
   Counter exclusive_sections;
   Counter exclusive_nanos;  // from the request until all workers run again
   Histogram exclusive_latency;

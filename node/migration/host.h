@@ -23,14 +23,14 @@
 
 namespace guccho::migration {
 
-// A worker thread. Any thread may call post(); the rest is for the work that was posted.
+// A worker thread, with the partition that it keeps. Any thread may post work; the rest is for that work.
 class Worker {
  public:
   virtual ~Worker() = default;
 
-  virtual void post(std::function<void()> work) = 0;
-  // A script is under way: the data must be left alone.
-  virtual bool serves_busy() const = 0;
+  virtual void post_to_partition(std::function<void()> work) = 0;
+  // False: a script is under way, and the data must be left alone.
+  virtual bool has_partition() const = 0;
   virtual UnixMillis now() const = 0;
   // The view by which this worker serves, and how it takes the newest one.
   virtual const cluster::View& view() const = 0;

@@ -63,8 +63,8 @@ std::string MigrationRun::run() {
 MigrationRun::Visit MigrationRun::at_owner(const std::function<Visit(Worker&)>& work) {
   for (;;) {
     std::promise<Visit> outcome;
-    owner_.post([&] {
-      if (owner_.serves_busy()) return outcome.set_value(Visit::kLater);
+    owner_.post_to_partition([&] {
+      if (!owner_.has_partition()) return outcome.set_value(Visit::kLater);
       owner_.effects().use_database(migration_.from);
       outcome.set_value(work(owner_));
     });

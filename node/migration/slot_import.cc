@@ -125,9 +125,6 @@ void SlotImporter::cut_off() {
     worker.close_client(id);
     return std::optional(true);
   });
-  // A worker does what others handed to it after what it is visited for.
-  constexpr int kTurns = 2;
-  for (int turn = 0; turn < kTurns; ++turn) visit_all(node_, stop_, [](Worker&, uint16_t) {});
 }
 
 void SlotImporter::end(const std::string& reason, bool given_up) {
@@ -154,7 +151,7 @@ Status SlotImporter::check_copy() const {
   return {};
 }
 
-// Behind all that the source has sent. Other workers have appended their writes before they answered.
+// Behind all that the source has sent.
 int64_t SlotImporter::log_offset() {
   visit<bool>(node_.worker(import_.worker), stop_, [](Worker& worker) {
     worker.append_log_batch();

@@ -198,7 +198,7 @@ void SlotMove::hold(const Step& step) {
   }
   const HoldKind kind = step.hold == Step::Hold::kAll ? HoldKind::kAllAtSource : HoldKind::kWritesAtSource;
   node_.hold_slots(whole_, kind, std::chrono::ceil<Millis>(step.until - monotonic_now()) + kHoldsOver);
-  // A worker that has let a command pass may still run it on another worker's keys.
+  // A script that began earlier may still take further partitions.
   const bool begins = step.hold == Step::Hold::kAll && before != Step::Hold::kAll;
   if (begins && node_.worker_count() > 1) visit_all(node_, control_.stop, [](Worker&, uint16_t) {});
 }

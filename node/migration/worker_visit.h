@@ -30,7 +30,7 @@ std::optional<T> visit(Worker& worker, const Wakeup& stop, const std::function<s
   constexpr Millis kPause{5};
   for (;;) {
     std::promise<std::optional<T>> outcome;
-    worker.post([&] { outcome.set_value(worker.serves_busy() ? std::nullopt : work(worker)); });
+    worker.post_to_partition([&] { outcome.set_value(worker.has_partition() ? work(worker) : std::nullopt); });
     if (std::optional<T> result = outcome.get_future().get()) return result;
     if (!pause_for(stop, kPause)) return std::nullopt;
   }

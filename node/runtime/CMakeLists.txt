@@ -8,11 +8,11 @@ guccho_library(guccho_runtime
           worker/dispatch/clients.cc worker/dispatch/dispatch.cc worker/dispatch/transaction.cc
           worker/execution/blocking.cc worker/execution/effects.cc worker/execution/eviction.cc
           worker/execution/execute.cc worker/execution/node_checks.cc
-          worker/execution/script.cc worker/execution/script_busy.cc worker/execution/section.cc
+          worker/execution/script.cc worker/execution/script_busy.cc worker/execution/partition_gate.cc
           worker/execution/section_jobs.cc worker/execution/transaction_runner.cc worker/execution/unit_end.cc
           worker/execution/owner_commit.cc worker/execution/owner_steps.cc worker/execution/trial.cc
           worker/connection/maintenance.cc
-          worker/tasks/held_commands.cc worker/tasks/task_executor.cc worker/tasks/task_runner.cc
+          worker/core/held_partitions.cc worker/core/partition_locks.cc worker/notify/mail_reader.cc worker/keeper_turn.cc
           worker/notify/invalidate.cc worker/notify/publish.cc worker/lookup/locate.cc worker/lookup/lock_gate.cc
           worker/lookup/script_inspector.cc worker/core/blocked_clients.cc worker/core/exec_job.cc
           worker/core/log_batch.cc worker/core/mailbox.cc worker/core/proxy_exec.cc worker/core/pubsub.cc

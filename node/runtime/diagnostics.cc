@@ -122,9 +122,9 @@ std::string Diagnostics::allocator_report() const {
 
 void Diagnostics::release_free_memory() {
   for (const auto& w : state_.workers.all()) {
-    w->post([&worker = *w] {
+    w->post_to_partition([&worker = *w] {
       for (const auto& keyspace : worker.databases().all()) {
-        if (!worker.serves_busy()) keyspace->allocator().release_free();
+        if (worker.has_partition()) keyspace->allocator().release_free();
       }
     });
   }

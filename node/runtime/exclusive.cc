@@ -1,7 +1,6 @@
 // Parking the workers.
 #include "node/runtime/exclusive.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "node/base/clock.h"
@@ -72,60 +71,22 @@ void ExclusiveSection::set_serving(bool serving) {
   arrived_.wait(lock, [&] { return servers_ == 0; });
 }
 
-void ExclusiveSection::ask_others_to_park(std::unique_lock<std::mutex>& lock, std::optional<size_t> but) {
+void ExclusiveSection::seize() {
+  std::unique_lock lock(mutex_);
   seized_ = true;
   seized_at_ = nanos_now();
   update_requested();
   lock.unlock();
-  for (size_t i = 0; i < workers_; ++i) {
-    if (i != but) wake_(i);
-  }
+  wake_all();
   lock.lock();
-}
-
-bool ExclusiveSection::seize() {
-  std::unique_lock lock(mutex_);
-  if (seized_ && !yielding_) return false;
-  yielding_.reset();
-  arrived_.notify_all();
-  ask_others_to_park(lock, std::nullopt);
   arrived_.wait(lock, [&] { return parked_ + 1 == running_; });
   inside_.store(true, std::memory_order_relaxed);
-  return true;
-}
-
-bool ExclusiveSection::seize_in_turn(size_t worker) {
-  std::unique_lock lock(mutex_);
-  if (suspended_ != 0) {
-    refused_.clear();
-    return false;
-  }
-  if (seized_ || (!refused_.empty() && refused_.front() != worker)) {
-    if (std::ranges::find(refused_, worker) == refused_.end()) refused_.push_back(worker);
-    return false;
-  }
-  if (!refused_.empty()) refused_.pop_front();
-  yielding_ = worker;
-  ask_others_to_park(lock, worker);
-  arrived_.wait(lock, [&] { return yielding_ != worker || suspended_ != 0 || parked_ + 1 == running_; });
-  if (yielding_ != worker) return false;
-  yielding_.reset();
-  if (suspended_ != 0) {
-    end_seizure();
-    return false;
-  }
-  inside_.store(true, std::memory_order_relaxed);
-  return true;
 }
 
 void ExclusiveSection::release() {
   measured_(nanos_now() - seized_at_);
   inside_.store(false, std::memory_order_relaxed);
   const std::lock_guard lock(mutex_);
-  end_seizure();
-}
-
-void ExclusiveSection::end_seizure() {
   seized_ = false;
   update_requested();
   // With works waiting the others stay parked; the caller parks soon.
@@ -135,7 +96,6 @@ void ExclusiveSection::end_seizure() {
 void ExclusiveSection::suspend() {
   const std::lock_guard lock(mutex_);
   ++suspended_;
-  arrived_.notify_all();
   update_requested();
   if (!requested_.load(std::memory_order_relaxed)) resume_parked();
 }

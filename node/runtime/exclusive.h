@@ -1,16 +1,14 @@
-// The exclusive section: the one primitive for everything that is not of one slot. It parks all workers at a batch
-// boundary (within one turn of their loops), runs the work on one of them, and lets them go on. Used for FLUSHALL,
-// CONFIG SET, EXEC that reaches further than one worker, the cut of a snapshot, a change of slot ownership.
+// The exclusive section: the one primitive for what concerns the whole node. It parks all workers between two turns of
+// their loops, runs the work on one of them, and lets them go on. Used for FLUSHALL, CONFIG SET, the cut of a snapshot,
+// and a change of slot ownership.
 #pragma once
 
 #include <atomic>
 #include <condition_variable>
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <mutex>
-#include <optional>
 #include <vector>
 
 namespace guccho::runtime {
@@ -40,13 +38,9 @@ class ExclusiveSection {
   // Whether works run now, or a worker has seized the section. For those who are inside.
   bool inside() const { return inside_.load(std::memory_order_relaxed); }
 
-  // A worker in the middle of its turn (a script that needs another worker's data) takes the section: returns when all
-  // others are parked. False: another worker is doing the same, and waits for this one to park. The data of this worker
-  // is as far as its turn has come; its part of the log must be appended before release().
-  bool seize();
-  // The same for a worker that can try again later. It gives way to seize(), to suspend(), and to workers that were
-  // refused before it. After false it must call again in its next turn, since others may wait behind it.
-  bool seize_in_turn(size_t worker);
+  // A worker in the middle of its turn takes the section, for a script's FLUSHALL: returns when all others are parked.
+  // It holds all partitions, so no other worker does the same. Its part of the log must be appended before release().
+  void seize();
   void release();
 
   // A worker will not park for long: the section is put off, and those who wait for it go on. In pairs.
@@ -62,8 +56,6 @@ class ExclusiveSection {
   void update_requested();
   void resume_parked();
   void wake_all();
-  void ask_others_to_park(std::unique_lock<std::mutex>& lock, std::optional<size_t> but);
-  void end_seizure();
 
   const size_t workers_;
   const std::function<void(size_t)> wake_;
@@ -79,8 +71,6 @@ class ExclusiveSection {
   size_t running_ = 0;  // workers whose loops run
   size_t parked_ = 0;
   bool seized_ = false;
-  std::optional<size_t> yielding_;  // who waits in seize_in_turn()
-  std::deque<size_t> refused_;      // by seize_in_turn(), the earliest first
   size_t suspended_ = 0;
   bool serving_ = false;
   size_t servers_ = 0;  // parked workers that are in `serve`

@@ -25,7 +25,7 @@ void Host::release_slots() {
   if (!state_.slot_hold.end()) return;
   for (const auto& worker : state_.workers.all()) {
     worker->post([w = worker.get()] {
-      if (w->serves_busy()) return;  // its timer releases them
+      if (w->is_nested()) return;  // its timer releases them
       w->refresh_routes();
       w->release_paused();
     });

@@ -217,8 +217,9 @@ metrics::Snapshot Diagnostics::measure() const {
   for (const auto& w : state_.workers.all()) {
     const TrackingState& t = w->tracking();
     s.tracking.clients += t.client_count.value();
-    s.tracking.keys += t.key_count.value() + t.remote_key_count.value();
-    s.tracking.items += t.item_count.value() + t.remote_item_count.value();
+    s.tracking.keys += w->partition().tracked_keys.value() + t.remote_key_count.value();
+    s.tracking.items += w->partition().tracked_items.value() + t.remote_item_count.value();
+    s.workers.blocked_clients += w->partition().blocked_clients.value();
     s.tracking.prefixes = t.prefix_count.value();  // the same everywhere
   }
 

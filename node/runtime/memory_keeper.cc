@@ -145,7 +145,6 @@ metrics::MemoryAccount MemoryKeeper::account() const {
     a.subscriptions += worker.pubsub().subscription_bytes();
     a.queues += worker.memory_upkeep().queue_bytes();
   }
-  a.queues += node_.workers.at(0).eviction().bytes_under_way();
   a.clients += a.subscriptions;
   using enum MemoryUse;
   for (const MemoryUse use : {kRouter, kCursors, kQuery, kQuestion, kScan, kAnswer}) a.clients += counted_memory(use);

@@ -104,7 +104,7 @@ timelines::TimelineHistory ReplicaCommands::timeline_history() {
 
 void ReplicaCommands::wait_for_replicas(commands::Acknowledged what, int64_t replicas, Millis timeout,
                                         Deferred reply_to) {
-  // WAIT is a barrier, so the connection's writes at other workers are answered and in the log.
+  // WAIT is a barrier, so the connection's earlier writes have run.
   Worker& home = state_.workers.at(reply_to.worker);
   home.append_finished_units();
   Connection& c = *home.find_connection(reply_to.client_id);

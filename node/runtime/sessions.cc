@@ -17,7 +17,7 @@ void Sessions::for_each_session(const std::function<void(Session&)>& visit) {
       if (c->closing() || c->internal) continue;
       c->update_usage();
       c->blocked = c->held() == Hold::kDeferred || c->held() == Hold::kPaused || w->router().blocks(id) ||
-                   (c->blocked_at != Connection::kNowhere && state_.workers.at(c->blocked_at).blocked().of_client(id));
+                   (c->blocked_state && !c->blocked_state->is_over());
       visit(*c);
     }
   }
@@ -32,8 +32,7 @@ void Sessions::close_session(Session& session, bool after_reply) {
   auto& c = static_cast<Connection&>(session);
   c.home().wake();
   if (!after_reply) {
-    // At once, and not when its own worker hears of it: a killed client must not take an element.
-    if (c.blocked_at != Connection::kNowhere) state_.workers.at(c.blocked_at).blocking().end_client(c.id);
+    home_of(c).blocking().cancel(c);
     return c.close_soon();
   }
   c.close_after_reply = true;
@@ -88,7 +87,7 @@ Millis Sessions::oldest_lock_age() {
 void Sessions::wake_paused() {
   for (auto& w : state_.workers.all()) {
     w->post([&worker = *w] {
-      if (!worker.serves_busy()) worker.release_paused();  // else its timer does, after the script
+      if (!worker.is_nested()) worker.release_paused();  // else its timer does, after the script
     });
   }
 }

@@ -15,6 +15,10 @@ class Habits {
   void note_undeclared_slot() { undeclared_.store(true, std::memory_order_relaxed); }
   bool uses_undeclared_slots() const { return undeclared_.load(std::memory_order_relaxed); }
 
+  // It was undone, since it needed keys that another worker was using. Its later runs begin with all partitions.
+  void note_partition_conflict() { needs_all_partitions_.store(true, std::memory_order_relaxed); }
+  bool needs_all_partitions() const { return needs_all_partitions_.load(std::memory_order_relaxed); }
+
   // Before other threads see it. A script that builds the command's name is not found so.
   void read_text(std::string_view code) { may_publish_ = glob_match("*publish*", code, true); }
   bool may_publish() const { return may_publish_; }
@@ -44,6 +48,7 @@ class Habits {
 
   bool may_publish_ = false;
   std::atomic<bool> undeclared_{false};
+  std::atomic<bool> needs_all_partitions_{false};
   std::atomic<uint32_t> runs_{0};
   std::atomic<uint32_t> routed_{0};
   std::atomic<int32_t> spanning_runs_{0};

@@ -25,6 +25,13 @@ BusyScriptPtr BusyScripts::one() const {
   return found != scripts_.end() ? *found : nullptr;
 }
 
+BusyScriptPtr BusyScripts::find(const std::function<bool(const BusyScript&)>& matches) const {
+  if (!any()) return nullptr;
+  const std::lock_guard lock(mutex_);
+  const auto found = std::ranges::find_if(scripts_, [&](const BusyScriptPtr& s) { return !s->yields && matches(*s); });
+  return found != scripts_.end() ? *found : nullptr;
+}
+
 std::string_view BusyScripts::kill(bool functions) {
   const std::lock_guard lock(mutex_);
   std::string_view error = "NOTBUSY No scripts in execution right now.";

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -29,6 +30,8 @@ class BusyScript {
   std::string name;                  // of the function
   std::vector<std::string> command;  // as it was called
   std::chrono::steady_clock::time_point started;
+  std::atomic<uint64_t> partitions{0};  // the bits of those that it holds
+  bool stops_keyless = false;           // commands without keys are refused too, on all workers
 
   // Before each of its writes; from the first on it cannot be killed any more. False: it was killed and must not write.
   bool begin_write() { return move_to(State::kWritten); }
@@ -62,6 +65,8 @@ class BusyScripts {
   bool any() const { return count_.load(std::memory_order_acquire) != 0; }
   // One of them, or null.
   BusyScriptPtr one() const;
+  // One for which `matches` holds, or null.
+  BusyScriptPtr find(const std::function<bool(const BusyScript&)>& matches) const;
   // Marks every one that may be killed by this command; the error when there was none. With several workers several
   // scripts may run: those that may not be killed are an error only when there is no other.
   std::string_view kill(bool functions);

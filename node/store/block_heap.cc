@@ -46,15 +46,13 @@ struct BlockHeap::Block {
 };
 
 // The blocks follow it. An empty block in use ends them.
-struct BlockHeap::Chunk {
+struct alignas(16) BlockHeap::Chunk {
+  Arena* arena;
   std::array<uint64_t, kChunkSize / 4096 / 64> resident;  // a bit for each page
 };
 
-BlockHeap::BlockHeap(size_t page_size) : page_bits_(static_cast<unsigned>(std::countr_zero(page_size))) {}
-
-BlockHeap::~BlockHeap() {
-  for (Chunk* chunk : chunks_) unmap(chunk, kChunkSize);
-}
+BlockHeap::BlockHeap(Arena& arena, size_t page_size)
+    : arena_(arena), page_bits_(static_cast<unsigned>(std::countr_zero(page_size))) {}
 
 // ---- resident pages ----
 
@@ -183,9 +181,8 @@ BlockHeap::Block* BlockHeap::find(size_t size, bool aligned) const {
 }
 
 BlockHeap::Block* BlockHeap::add_chunk() {
-  char* memory = static_cast<char*>(map_aligned(kChunkSize));
-  if (memory == nullptr) throw std::bad_alloc();
-  chunks_.push_back(new (memory) Chunk{});
+  char* memory = static_cast<char*>(arena_.map_chunk(kChunkSize));
+  new (memory) Chunk{.arena = &arena_, .resident = {}};
   char* first = memory + sizeof(Chunk) + kHeader;
   char* last = memory + kChunkSize - kHeader;
   mark_resident(memory, first + sizeof(Block));

@@ -8,9 +8,9 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
-#include <vector>
 
 #include "node/base/relaxed.h"
+#include "node/store/arena.h"
 
 namespace guccho::store {
 
@@ -18,10 +18,10 @@ namespace guccho::store {
 class BlockHeap {
  public:
   static constexpr size_t kMaxFootprint = size_t{2} << 20;
+  static constexpr size_t kChunkSize = size_t{16} << 20;
   static constexpr size_t footprint(size_t size) { return (size + kHeader + 15) / 16 * 16; }
 
-  explicit BlockHeap(size_t page_size);
-  ~BlockHeap();
+  BlockHeap(Arena& arena, size_t page_size);
   BlockHeap(const BlockHeap&) = delete;
   BlockHeap& operator=(const BlockHeap&) = delete;
 
@@ -41,7 +41,6 @@ class BlockHeap {
 
  private:
   static constexpr size_t kHeader = 8;
-  static constexpr size_t kChunkSize = size_t{16} << 20;
   // 16 lists for each power of two. No object fits a smaller block, so it is in no list.
   static constexpr size_t kLeastListed = 1024;
   static constexpr size_t kLists = 14 * 16;
@@ -72,6 +71,7 @@ class BlockHeap {
   size_t count_resident(Pages pages) const;
   void mark_resident(const char* begin, const char* end);
 
+  Arena& arena_;
   const unsigned page_bits_;
   std::array<Block*, kLists> lists_{};
   std::array<uint64_t, (kLists + 63) / 64> filled_lists_{};
@@ -79,7 +79,6 @@ class BlockHeap {
   Block* oldest_ = nullptr;
   Block* newest_ = nullptr;
   size_t kept_pages_ = 0;
-  std::vector<Chunk*> chunks_;
   Relaxed<size_t> held_;
 };
 

@@ -137,13 +137,14 @@ void Keyspace::journal_expiry(const Entry& entry) {
 }
 
 // The value must be as it is now when the step takes it back, so its changes under the new name need steps again.
-void Keyspace::journal_rename(const KeyRef& from, const KeyRef& to) {
+void Keyspace::journal_move(Keyspace& source, const KeyRef& from, const KeyRef& to) {
   Journal& journal = *Journal::active_;
   journal.select(*this, to);
-  const KeyRef* moved = &journal.place_->key;
-  journal.select(*this, from);
+  const Journal::Place* moved = journal.place_;
+  journal.select(source, from);
   journal.covered_->erase({to.hash, this, to.bytes});
-  journal.add([moved](Keyspace& keyspace, const KeyRef& key) { keyspace.rename(*moved, key); });
+  journal.add(
+      [moved](Keyspace& keyspace, const KeyRef& key) { keyspace.move_from(*moved->keyspace, moved->key, key); });
   journal.cover_selected();
 }
 

@@ -57,8 +57,6 @@ Keyspace::~Keyspace() {
 
 void Keyspace::prefetch_table(const KeyRef& key) const {
   prefetch(&tables_[index_of(key.slot)]);
-  if (snapshot_) [[unlikely]]
-    prefetch(&snapshot_->notes(index_of(key.slot)));
 }
 void Keyspace::prefetch_bucket(const KeyRef& key) const {
   tables_[index_of(key.slot)].prefetch(key.hash);
@@ -347,16 +345,21 @@ bool Keyspace::erase(const KeyRef& key) {
 
 // ---- names ----
 
-Entry* Keyspace::rename(const KeyRef& from, const KeyRef& to) {
-  Entry* entry = find(from);
-  if (!entry || from.bytes == to.bytes) return entry;
+Entry* Keyspace::move_from(Keyspace& source, const KeyRef& from, const KeyRef& to) {
+  // A smaller value is copied to another keyspace, which is cheaper than to hand its objects back later.
+  constexpr size_t kLeastBorrowed = 2048;
+  Entry* entry = source.find(from);
+  const bool stays = &source == this;
+  if (!entry || (stays && from.bytes == to.bytes)) return entry;
+  const size_t value_bytes = memory_usage(*entry) - SlabAllocator::footprint(entry->allocation_size());
   // The walk through a big value belongs to the value's slot.
-  if (snapshot_ && from.slot != to.slot) return move_by_copy(*this, from, to);
-  before_change(from);
+  if ((source.snapshot_ && (!stays || from.slot != to.slot)) || (!stays && value_bytes < kLeastBorrowed))
+    return move_by_copy(source, from, to);
+  source.before_change(from);
   const bool needs_step = Journal::of_elements() != nullptr;
   erase(to);
   before_change(to);
-  if (needs_step) journal_rename(from, to);
+  if (needs_step) journal_move(source, from, to);
   Entry* moved = nullptr;
   {
     Charge charge(*this, to.slot);
@@ -365,17 +368,13 @@ Entry* Keyspace::rename(const KeyRef& from, const KeyRef& to) {
   copy_bytes(entry->payload(), moved->payload_data());
   moved->set_access(entry->access());
   note_fields(to, *moved);
-  const size_t value_bytes = memory_usage(*entry) - SlabAllocator::footprint(entry->allocation_size());
+  if (!stays) alloc_.borrow(source.alloc_, value_bytes);
   counters(to.slot).bytes.add(value_bytes);
-  counters(from.slot).bytes.subtract(value_bytes);
-  Charge charge(*this, from.slot);
-  detach(from, entry);
-  alloc_.free(entry, entry->allocation_size());
+  source.counters(from.slot).bytes.subtract(value_bytes);
+  Charge charge(source, from.slot);
+  source.detach(from, entry);
+  source.alloc_.free(entry, entry->allocation_size());
   return moved;
-}
-
-Entry* Keyspace::move_from(Keyspace& source, const KeyRef& from, const KeyRef& to) {
-  return &source == this ? rename(from, to) : move_by_copy(source, from, to);
 }
 
 Entry* Keyspace::move_by_copy(Keyspace& source, const KeyRef& from, const KeyRef& to) {

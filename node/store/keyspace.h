@@ -1,7 +1,7 @@
-// One database of one worker: a table per owned slot, the allocator behind them, expiry, scanning, eviction candidates
+// One database of one partition: a table per owned slot, the allocator behind them, expiry, scanning, eviction candidates
 // and snapshots.
 //
-// Single-threaded: only the owning worker calls it (or whoever holds the exclusive section). The counters marked "any
+// Single-threaded: only the holder of the partition calls it. The counters marked "any
 // thread" are relaxed atomics. Time is passed in. Nothing here replicates, announces or deletes by policy: an expired
 // key stays until the caller erases it, since a replica must wait for its primary's DEL.
 #pragma once
@@ -121,7 +121,7 @@ class Keyspace {
 
   // ---- reading; expected constant time ----
 
-  // Batch execution: first all keys' buckets, then all keys' entries, then execute.
+  // Batch execution: first all keys' buckets, then all keys' entries, then execute. Any thread may ask for a table.
   void prefetch_table(const KeyRef& key) const;
   void prefetch_bucket(const KeyRef& key) const;
   // See TableCore::prefetch_items.
@@ -145,9 +145,9 @@ class Keyspace {
   Entry* set_expiry(const KeyRef& key, Entry* entry, UnixMillis when);
   Entry* persist(const KeyRef& key, Entry* entry);
   // Moves value and expiry of an existing key to another name, replacing what is there. The same name twice changes
-  // nothing. Linear in the value only when the slots differ and a snapshot runs.
-  Entry* rename(const KeyRef& from, const KeyRef& to);
-  // The same from any keyspace. Linear in the value when that is another one.
+  // nothing. Linear in the value only when it leaves its slot's table while a snapshot runs there.
+  Entry* rename(const KeyRef& from, const KeyRef& to) { return move_from(*this, from, to); }
+  // The same from any keyspace.
   Entry* move_from(Keyspace& source, const KeyRef& from, const KeyRef& to);
   // Copies value and expiry to another name, replacing what is there. Linear in the value.
   Entry* copy(const KeyRef& from, const KeyRef& to) { return copy_from(*this, from, to); }
@@ -382,7 +382,7 @@ class Keyspace {
 
   void journal_key(const KeyRef& key);
   static void journal_expiry(const Entry& entry);
-  void journal_rename(const KeyRef& from, const KeyRef& to);
+  void journal_move(Keyspace& source, const KeyRef& from, const KeyRef& to);
   // False: the journal does not keep this entry, which is still there.
   bool erase_into_journal(const KeyRef& key, Entry* entry);
   void restore(const KeyRef& key, const SavedValue& saved);

@@ -85,11 +85,12 @@ bool Keyspace::free_step(size_t budget) {
     detached_slots_.pop_back();
     pending_.subtract(1);
   }
-  return !detached_structures_.empty() || !detached_slots_.empty();
+  if (alloc_.has_returned()) alloc_.take_returned(budget);
+  return !detached_structures_.empty() || !detached_slots_.empty() || alloc_.has_returned();
 }
 
 size_t Keyspace::pending_frees() const {
-  return pending_.get();
+  return pending_.get() + (alloc_.has_returned() ? 1 : 0);
 }
 
 }  // namespace guccho::store

@@ -2,7 +2,6 @@
 #include "node/store/mapped_objects.h"
 
 #include <algorithm>
-#include <iterator>
 #include <new>
 
 #include "node/base/growth.h"
@@ -21,30 +20,28 @@ void* MappedObjects::allocate(size_t bytes) {
   const size_t length = mapped_length(bytes);
   void* object = map_pages(length);
   if (object == nullptr) throw std::bad_alloc();
-  lengths_.insert(length);
-  held_.add(length);
+  arena_.add_mapping(object, length);
   note_growth(length);
   return object;
 }
 
-void MappedObjects::free(void* object, size_t bytes) {
+void MappedObjects::free(void* object, size_t bytes, Arena& from) {
   const size_t length = mapped_length(bytes);
-  forget(length);
+  from.remove_mapping(object);
   Pin* pin = pin_of(object);
   if (pin == nullptr) return unmap(object, length);
   pin->freed_bytes = length;
   pinned_.add(length);
 }
 
-void* MappedObjects::reallocate(void* object, size_t old_bytes, size_t new_bytes) {
+void* MappedObjects::reallocate(void* object, size_t old_bytes, size_t new_bytes, Arena& from) {
   const size_t old_length = mapped_length(old_bytes);
   const size_t length = mapped_length(new_bytes);
+  from.remove_mapping(object);
   void* moved = remap_pages(object, old_length, length);
   if (moved == nullptr) throw std::bad_alloc();
   if (Pin* pin = pin_of(object)) pin->data = static_cast<char*>(moved);
-  forget(old_length);
-  lengths_.insert(length);
-  held_.add(length);
+  arena_.add_mapping(moved, length);
   note_growth(length - std::min(length, old_length));
   return moved;
 }
@@ -56,19 +53,9 @@ void MappedObjects::unpin(Pin& pin) {
   pinned_.subtract(pin.freed_bytes);
 }
 
-size_t MappedObjects::largest(size_t most) const {
-  const auto above = lengths_.upper_bound(most);
-  return above == lengths_.begin() ? 0 : *std::prev(above);
-}
-
 MappedObjects::Pin* MappedObjects::pin_of(const void* object) const {
   const auto pin = std::ranges::find_if(pins_, [object](const Pin* each) { return each->data == object; });
   return pin == pins_.end() ? nullptr : *pin;
-}
-
-void MappedObjects::forget(size_t length) {
-  lengths_.erase(lengths_.find(length));
-  held_.subtract(length);
 }
 
 }  // namespace guccho::store

@@ -2,10 +2,10 @@
 #pragma once
 
 #include <cstddef>
-#include <set>
 #include <vector>
 
 #include "node/base/relaxed.h"
+#include "node/store/arena.h"
 
 namespace guccho::store {
 
@@ -18,27 +18,28 @@ class MappedObjects {
     size_t freed_bytes = 0;  // 0 while the owner has the object
   };
 
+  explicit MappedObjects(Arena& arena) : arena_(arena) {}
+
   void* allocate(size_t bytes);
-  void free(void* object, size_t bytes);
-  void* reallocate(void* object, size_t old_bytes, size_t new_bytes);
+  // `from` is the arena that has the object's mapping. What reallocate() returns is this allocator's own.
+  void free(void* object, size_t bytes, Arena& from);
+  void* reallocate(void* object, size_t old_bytes, size_t new_bytes, Arena& from);
 
   // One pin for an object at a time.
   void pin(Pin& pin) { pins_.push_back(&pin); }
   void unpin(Pin& pin);
 
   // The size of the largest object of at most `most` bytes; 0 without one.
-  size_t largest(size_t most) const;
+  size_t largest(size_t most) const { return arena_.longest_mapping(most); }
   // Of the objects that have an owner, and of those that only a pin keeps. Any thread.
-  size_t held() const { return held_.get(); }
+  size_t held() const { return arena_.mapped_bytes(); }
   size_t pinned() const { return pinned_.get(); }
 
  private:
   Pin* pin_of(const void* object) const;
-  void forget(size_t length);
 
-  std::multiset<size_t> lengths_;
+  Arena& arena_;
   std::vector<Pin*> pins_;
-  Relaxed<size_t> held_;
   Relaxed<size_t> pinned_;
 };
 

@@ -33,10 +33,12 @@ SlabAllocator::Backing SlabAllocator::default_backing() {
 }
 
 SlabAllocator::SlabAllocator(Backing backing, size_t system_page)
-    : backing_(backing), group_pages_(std::max<size_t>(1, system_page / kPageSize)), blocks_(system_page) {}
+    : backing_(backing), group_pages_(std::max<size_t>(1, system_page / kPageSize)), blocks_(*arena_, system_page) {}
 
-SlabAllocator::~SlabAllocator() {
-  for (Chunk* chunk : chunks_) unmap(chunk, kChunkSize);
+// Another thread may read the counters between two of their changes.
+size_t SlabAllocator::held() const {
+  const size_t bytes = held_.get() + blocks_.held() + mapped_.held() + arena_->balance();
+  return static_cast<ptrdiff_t>(bytes) < 0 ? 0 : bytes;
 }
 
 SlabAllocator::Page* SlabAllocator::page_of(const void* object) {
@@ -67,6 +69,8 @@ void* SlabAllocator::allocate(size_t size) {
 
 void SlabAllocator::free(void* object, size_t size) {
   used_.subtract(footprint(size));
+  if (Arena* lender = lender_of(object, size)) [[unlikely]]
+    return hand_back(object, size, *lender);
   size <= kMaxSmall && backing_ == Backing::kPages ? free_small(object) : free_large(object, size);
 }
 
@@ -80,24 +84,32 @@ void* SlabAllocator::allocate_large(size_t size) {
 }
 
 void SlabAllocator::free_large(void* object, size_t size) {
-  if (is_mapped(size)) return mapped_.free(object, footprint(size));
+  if (is_mapped(size)) return mapped_.free(object, footprint(size), *arena_);
   if (backing_ == Backing::kMalloc) {
     held_.subtract(footprint(size));
     return std::free(object);
   }
+  free_block(object);
+}
+
+void SlabAllocator::free_block(void* object) {
   blocks_.free(object);
   // A page that is kept saves the next object a page fault.
   blocks_.release_free(std::clamp(used() / 16, size_t{4} << 20, size_t{32} << 20));
 }
 
 void* SlabAllocator::reallocate(void* object, size_t old_size, size_t new_size) {
+  Arena* lender = lender_of(object, old_size);
   if (is_mapped(old_size) && is_mapped(new_size)) {
-    void* moved = mapped_.reallocate(object, footprint(old_size), footprint(new_size));
+    if (lender != nullptr) arena_->move_balance(*lender, footprint(old_size));
+    void* moved =
+        mapped_.reallocate(object, footprint(old_size), footprint(new_size), lender != nullptr ? *lender : *arena_);
     used_.add(footprint(new_size) - footprint(old_size));
     return moved;
   }
   const auto is_block = [](size_t size) { return size > kMaxSmall && !is_mapped(size); };
-  if (backing_ == Backing::kPages && is_block(old_size) && is_block(new_size) && blocks_.resize(object, new_size)) {
+  if (backing_ == Backing::kPages && lender == nullptr && is_block(old_size) && is_block(new_size) &&
+      blocks_.resize(object, new_size)) {
     used_.add(footprint(new_size) - footprint(old_size));
     return object;
   }
@@ -107,6 +119,50 @@ void* SlabAllocator::reallocate(void* object, size_t old_size, size_t new_size) 
   free(object, old_size);
   return moved;
 }
+
+// ---- borrowed objects ----
+
+// The lender may have borrowed some of the objects itself.
+void SlabAllocator::borrow(SlabAllocator& lender, size_t bytes) {
+  const auto keep = [this](const std::shared_ptr<Arena>& arena) {
+    if (arena != arena_ && !std::ranges::contains(lenders_, arena)) lenders_.push_back(arena);
+  };
+  keep(lender.arena_);
+  std::ranges::for_each(lender.lenders_, keep);
+  lender.used_.subtract(bytes);
+  used_.add(bytes);
+  lender.arena_->move_balance(*arena_, bytes);
+}
+
+Arena* SlabAllocator::find_lender(const void* object, size_t size) const {
+  if (is_mapped(size)) {
+    const auto found = std::ranges::find_if(lenders_, [object](const auto& arena) { return arena->has_mapping(object); });
+    return found != lenders_.end() ? found->get() : nullptr;
+  }
+  if (backing_ == Backing::kMalloc) return nullptr;
+  Arena& arena = Arena::of(object, size <= kMaxSmall ? kChunkSize : BlockHeap::kChunkSize);
+  return &arena != arena_.get() ? &arena : nullptr;
+}
+
+void SlabAllocator::hand_back(void* object, size_t size, Arena& lender) {
+  arena_->move_balance(lender, footprint(size));
+  if (is_mapped(size)) return mapped_.free(object, footprint(size), lender);
+  (size <= kMaxSmall ? lender.small_objects : lender.blocks).push(object);
+}
+
+void SlabAllocator::take_returned(size_t& budget) {
+  constexpr size_t kCostOfBlock = 4;
+  while (void* object = budget != 0 ? arena_->blocks.pop() : nullptr) {
+    free_block(object);
+    spend(budget, kCostOfBlock);
+  }
+  while (void* object = budget != 0 ? arena_->small_objects.pop() : nullptr) {
+    free_small(object);
+    spend(budget, 1);
+  }
+}
+
+// ---- pages ----
 
 void* SlabAllocator::allocate_small(size_t size_class) {
   Page* page = dense_[size_class].head;
@@ -147,6 +203,7 @@ void SlabAllocator::free_small(void* object) {
 
 bool SlabAllocator::sparse(const void* object, size_t size) const {
   if (is_mapped(size) || backing_ == Backing::kMalloc) return false;
+  if (lender_of(object, size) != nullptr) return true;
   if (size > kMaxSmall) return blocks_.sparse(object);
   const Page* page = page_of(object);
   if (page->live >= (thorough_ ? capacity(page->size_class) * 15 / 16 : dense_from(page->size_class))) return false;
@@ -179,7 +236,7 @@ SlabAllocator::Page* SlabAllocator::take_page(size_t size_class) {
 
 SlabAllocator::Page* SlabAllocator::fresh_page() {
   if (next_fresh_page_ == kPagesPerChunk) add_chunk();
-  Page* page = &chunks_.back()->pages[next_fresh_page_++];
+  Page* page = &newest_chunk_->pages[next_fresh_page_++];
   if (next_fresh_page_ % kPagesPerPart != 0) return page;
   // A huge page would make the released pages of the part resident again.
   const bool whole = std::none_of(page + 1 - kPagesPerPart, page, [](const Page& p) { return p.live == kReleased; });
@@ -218,9 +275,7 @@ void SlabAllocator::release_free() {
 }
 
 void SlabAllocator::add_chunk() {
-  void* memory = map_aligned(kChunkSize);
-  if (!memory) throw std::bad_alloc();
-  chunks_.push_back(new (memory) Chunk);
+  newest_chunk_ = new (arena_->map_chunk(kChunkSize)) Chunk{.arena = arena_.get(), .pages = {}};
   next_fresh_page_ = 1;  // page 0 holds the Chunk
 }
 

@@ -12,6 +12,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <utility>
 #include <vector>
 
@@ -47,7 +48,6 @@ class SlabAllocator {
   static Backing default_backing();
 
   explicit SlabAllocator(Backing backing = default_backing(), size_t system_page = system_page_size());
-  ~SlabAllocator();
   SlabAllocator(const SlabAllocator&) = delete;
   SlabAllocator& operator=(const SlabAllocator&) = delete;
 
@@ -59,8 +59,16 @@ class SlabAllocator {
   // Keeps the first min(old_size, new_size) bytes. Aligned to 8.
   void* reallocate(void* object, size_t old_size, size_t new_size);
 
+  // Objects of `lender` with these footprints in all are this allocator's from now on (arena.h). The caller has both.
+  void borrow(SlabAllocator& lender, size_t bytes);
+  // Whether borrowers have freed objects of this allocator. Any thread.
+  bool has_returned() const { return !arena_->small_objects.empty() || !arena_->blocks.empty(); }
+  // Makes their memory usable again, until `budget` (free_cost) is used up.
+  void take_returned(size_t& budget);
+
   // Whether the object lies in a page less than three quarters full, while its class has another page with room:
   // freeing it after allocating anew brings that page nearer to being empty. See also BlockHeap::sparse().
+  // A borrowed object always counts.
   bool sparse(const void* object, size_t size) const;
   // While set, a page counts as sparse until it is fifteen sixteenths full.
   void set_thorough(bool thorough) { thorough_ = thorough; }
@@ -81,8 +89,8 @@ class SlabAllocator {
 
   // Sum of the footprints of the living objects. Any thread.
   size_t used() const { return used_.get(); }
-  // Bytes resident: pages in use or kept, and large objects. Any thread.
-  size_t held() const { return held_.get() + blocks_.held() + mapped_.held(); }
+  // Bytes resident: pages in use or kept, and large objects. A borrowed object counts for its borrower. Any thread.
+  size_t held() const;
 
   // Parts of chunks, of kHugePage each, whose pages have all been handed out since the last call and none given back:
   // worth make_huge_page(). While they fill they consist of small pages, since touching a huge one means to clear 2 MB
@@ -108,6 +116,7 @@ class SlabAllocator {
   };
   // Lies in the first page of each chunk.
   struct Chunk {
+    Arena* arena;
     std::array<Page, kPagesPerChunk> pages;
   };
   // Pages of one kind, linked through Page::prev and next.
@@ -138,9 +147,18 @@ class SlabAllocator {
   Page* released_group(Page* page) const;
   void* allocate_large(size_t size);
   void free_large(void* object, size_t size);
+  void free_block(void* object);
+  // Null: the object is this allocator's own.
+  Arena* lender_of(const void* object, size_t size) const {
+    return lenders_.empty() ? nullptr : find_lender(object, size);
+  }
+  Arena* find_lender(const void* object, size_t size) const;
+  void hand_back(void* object, size_t size, Arena& lender);
   void add_chunk();
   Page* fresh_page();
 
+  const std::shared_ptr<Arena> arena_ = std::make_shared<Arena>();
+  std::vector<std::shared_ptr<Arena>> lenders_;
   const Backing backing_;
   const size_t group_pages_;  // that share a page of the system, and so go back together
   bool thorough_ = false;
@@ -149,13 +167,13 @@ class SlabAllocator {
   std::array<PageList, kClasses> sparse_;
   PageList resident_free_;
   PageList released_free_;
-  std::vector<Chunk*> chunks_;
+  Chunk* newest_chunk_ = nullptr;
   size_t next_fresh_page_ = kPagesPerChunk;  // in the newest chunk
   std::vector<void*> filled_parts_;
   Relaxed<size_t> used_;
   Relaxed<size_t> held_;
   BlockHeap blocks_;
-  MappedObjects mapped_;
+  MappedObjects mapped_{*arena_};
 };
 
 }  // namespace guccho::store

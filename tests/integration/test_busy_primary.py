@@ -62,7 +62,7 @@ class BusyPrimary(Case):
         """A connection on which commands on the key are served: one that a worker has that is not busy."""
         def find():
             connection = server.connect()
-            if connection.ask("SET", key, 1) == "OK":
+            if connection.pipeline([("PING",), ("SET", key, 1)]) == ["PONG", "OK"]:
                 return connection
             connection.close()
             return None

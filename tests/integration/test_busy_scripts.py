@@ -26,8 +26,9 @@ class Busy(ScriptCase):
         self.assertIn("Script killed by user", str(endless.answer()))
 
     def by_home(self, server, key, connections):
-        """The connections at the key's worker, and the others: those are not refused while it is busy."""
-        endless = Endless(server, "EVAL", ENDLESS, 1, key)
+        """The connections at the worker of `self.runner`, and the others: those are not refused while it is busy."""
+        self.runner = self.client(server)
+        endless = Endless(server, "EVAL", ENDLESS, 1, key, connection=self.runner)
         self.busy(server, key)
         here = [connection for connection in connections if str(connection.ask("PING")) == BUSY_SCRIPT]
         self.kill(server, endless)
@@ -35,7 +36,7 @@ class Busy(ScriptCase):
 
     @slow
     def test_nothing_is_taken_for_who_left_meanwhile(self):
-        """The waiter's worker, or the key's, is busy when its connection ends."""
+        """The waiter's worker, or the key's partition, is busy when its connection ends."""
         server = self.node(io_threads=3)
         for key, busy_key in ((k, b) for k in self.of_workers(3) for b in self.of_workers(3)):
             with self.subTest(key=key, busy=busy_key):
@@ -46,7 +47,7 @@ class Busy(ScriptCase):
                 for waiter in waiters:
                     waiter.send(resp.encode("BLPOP", key, 0))
                 until(lambda: server.info("clients")["blocked_clients"] == str(len(waiters)), 10, "all wait")
-                endless = Endless(server, "EVAL", ENDLESS, 1, busy_key)
+                endless = Endless(server, "EVAL", ENDLESS, 1, busy_key, connection=self.runner)
                 self.busy(server, busy_key)
                 before = int(self.field(observer, "connected_clients"))
                 for waiter in waiters:
@@ -54,7 +55,7 @@ class Busy(ScriptCase):
                 # Those at the busy worker are closed after the script.
                 until(lambda: int(self.field(observer, "connected_clients")) <= before - len(others), 10, "they are gone")
                 if key != busy_key:
-                    until(lambda: self.field(observer, "total_blocking_keys") == "0", 10, "their worker knows")
+                    until(lambda: self.field(observer, "total_blocking_keys") == "0", 10, "they wait no more")
                     self.assertEqual(observer.call("RPUSH", key, "x"), 1)
                 self.kill(server, endless)
                 if key == busy_key:
@@ -83,7 +84,7 @@ class Busy(ScriptCase):
             cache.call("GET", other_key)
             broad = self.client(server, protocol=3)  # at a worker that goes on or not
             broad.call("CLIENT", "TRACKING", "ON", "BCAST", "PREFIX", other_key)
-            endless = Endless(server, "EVAL", ENDLESS, 1, busy_key)
+            endless = Endless(server, "EVAL", ENDLESS, 1, busy_key, connection=self.runner)
             self.busy(server, busy_key)
             for text in ("first", "second"):
                 writer.call("PUBLISH", "news", text)
@@ -116,7 +117,7 @@ class Busy(ScriptCase):
             self.assertEqual((replies[4][0], replies[4][2]), ("OK", b"before"))
             self.assertIn("Script killed by user", str(replies[4][1]))
 
-    def test_commands_for_other_workers_leave_before_the_script(self):
+    def test_commands_on_other_partitions_are_answered_beside_the_script(self):
         server = self.node(io_threads=3)
         keys = self.of_workers(3)
         for number, busy_key in enumerate(keys):
@@ -126,7 +127,7 @@ class Busy(ScriptCase):
             first.send(resp.encode("SET", keys[(number + 1) % 3], "x"))
             runs.send(resp.encode("EVAL", ENDLESS, 1, busy_key))
             server.thaw()
-            self.assertIn(str(first.read()), ("OK", BUSY_SCRIPT))
+            self.assertEqual(first.read(), "OK")
             self.busy(server, busy_key)
             self.assertEqual(server.call("SCRIPT", "KILL"), "OK")
             self.assertIn("Script killed by user", str(runs.read()))

@@ -1,7 +1,6 @@
 """While writes are paused, by CLIENT PAUSE or for a manual failover, the data stay as they are: also for commands that were on
 their way between workers, or to the exclusive section, when the pause began."""
 
-import re
 import time
 
 from integration.lib.background import Background
@@ -69,7 +68,7 @@ class Pause(Case):
 
 
 class UnderWay(Case):
-    """A command reaches another worker, or the exclusive section, after what was decided there while its own worker was busy."""
+    """A command has its turn after what was decided while its own worker was busy."""
 
     BUSY = """local function micros() local t = redis.call('TIME') return t[1] * 1000000 + t[2] end
               local begin = micros() while micros() - begin < 1000000 do end"""
@@ -78,17 +77,17 @@ class UnderWay(Case):
         super().setUp()
         self.node = one_node(self, workers=3)
         self.keys = [keys[0] for keys in keys_of_workers(1)]
+        self.opened = 0
 
     def connection_of(self, worker):
-        """A connection that lives at a worker: its keys need no hand-over."""
-        for _ in range(30):
-            connection = self.node.connect()
-            self.addCleanup(connection.close)
-            info = connection.pipeline([("INFO", "guccho"), ("EXISTS", self.keys[worker]), ("INFO", "guccho")])
-            before, after = (re.search(rb"handover_commands:(\d+)", text).group(1) for text in (info[0], info[2]))
-            if before == after:
-                return connection
-        raise AssertionError(f"no connection came to worker {worker}")
+        """Workers get new connections in turn, and the first one of this test is that of `worker` 0."""
+        while self.opened % 3 != worker:
+            self.open()
+        return self.open()
+
+    def open(self):
+        self.opened += 1
+        return self.enterContext(self.node.connect())
 
     def keep_busy(self, *commands):
         """Worker 0 runs a script, and after it, in the same turn, the commands of the connection that is returned."""
@@ -98,19 +97,7 @@ class UnderWay(Case):
         return connection
 
     @slow
-    def test_a_write_waits_at_its_worker_for_the_end_of_a_pause(self):
-        key = self.keys[1]
-        control = self.connection_of(2)
-        writer = self.keep_busy(("SET", key, "x"), ("GET", key))
-        replies = control.pipeline([("MULTI",), ("CLIENT", "PAUSE", 20000, "WRITE"), ("GET", key), ("EXEC",)])
-        self.assertEqual(replies[-1], ["OK", None])
-        time.sleep(0.2)
-        self.assertEqual(control.call("GET", key), None)
-        control.call("CLIENT", "UNPAUSE")
-        self.assertEqual([writer.read() for _ in range(3)], [None, "OK", b"x"])
-
-    @slow
-    def test_so_does_what_waits_for_the_section(self):
+    def test_a_write_that_waits_for_the_section_waits_for_the_end_of_a_pause_too(self):
         key = self.keys[1]
         first, second, third = (self.connection_of(2) for _ in range(3))
         first.call("SET", key, "x")

@@ -1,7 +1,5 @@
 """Which commands of a pipeline wait for earlier ones of other slots."""
 
-from pathlib import Path
-
 from integration.lib.resp import encode
 from integration.lib.router import RouterCase, key_in
 from integration.lib.wait import hold, until
@@ -65,12 +63,3 @@ class Primaries(RouterCase):
         self.expect(False, ("RPUSH", FAR, 1), ("RPUSH", NEAR, 1))
         self.client.call("CONFIG", "SET", "pipeline-order", "slot")
         self.expect(True, ("SET", FAR, 1), ("RPUSH", NEAR, 1))
-
-
-class Workers(RouterCase):
-    def test_a_node_alone_keeps_the_order_between_its_workers(self):
-        node = self.server(cluster=False, io_threads=3, appendonly="yes", appendfsync="always")
-        with node.connect() as client:
-            client.pipeline([command for n in range(200) for command in (("SET", f"job:{n}:", 1), ("RPUSH", f"queue:{n}:", n))])
-        log = "".join(part.read_text("latin1") for part in sorted(Path(node.directory).glob("appendonlydir/*.incr.aof")))
-        self.assertEqual([n for n in range(200) if log.index(f"queue:{n}:") < log.index(f"job:{n}:")], [])

@@ -91,7 +91,7 @@ WALLS = {
 
 # The layers of a folder, from the lowest. A layer includes no higher one, and not the class that owns them all.
 LAYERS = {
-    "node/runtime/worker": ["core", "lookup", "connection", "notify", "execution", "tasks", "dispatch", "upkeep"],
+    "node/runtime/worker": ["core", "lookup", "connection", "notify", "execution", "dispatch", "upkeep"],
     "node/runtime/router": ["links", "forwarding", "fanout", "commit", "transactions", "pubsub", "search"],
 }
 ABOVE_ALL_LAYERS = {"node/runtime/worker": ["worker.h", "nested_turn.h"], "node/runtime/router": ["router.h"]}

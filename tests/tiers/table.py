@@ -135,7 +135,7 @@ TIERS = [
                without=f"^operator_|{SWEEPS}|{NO_PAGES}"),
         PythonTests(name="nodes under asan and ubsan", needs=[ASAN_BUILD], programs=["guccho-node"], folders=["integration"],
                     filters=[f".test_{name}."
-                             for name in ("order", "router", "blocking", "scripts", "span_faults", "long_values")],
+                             for name in ("order", "router", "blocking", "scripts", "span_faults", "long_values", "workers")],
                     environment=ASAN, jobs=4),
     ], inputs=[*EVERY_TIER, *PYTHON_HARNESS, *ALL_CPP]),
     Tier("tsan", When.DUE, [

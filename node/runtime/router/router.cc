@@ -219,7 +219,7 @@ std::optional<Forwarder::Way> Router::choose_replica(Connection& c, const Comman
 Forwarder::Way Router::enter_lane(Connection& c, const CommandSpec& spec, std::optional<Slot> slot) {
   if (slot && !c.routed.read_slots.empty() && !spec.has(commands::kReadonly) && !lanes_.may_follow_reads(c, *slot))
     return Way::kLater;
-  // What went to another worker by other routes may come back to be sent elsewhere, and comes first.
+  // What was sent by other routes may come back to be sent elsewhere, and comes first.
   if (c.has_outstanding() && (lanes_.full() || c.routes_version != worker_.routes_version())) return Way::kLater;
   c.routes_version = worker_.routes_version();
   return Way::kAway;
@@ -331,7 +331,6 @@ void Router::take_back(uint64_t client, uint64_t sequence, std::string_view requ
   const commands::Caller caller = caller_of(*c);
   if (commands::is_script_call(spec)) {
     // Later commands of its slot may be on their way back too.
-    ++c->routed.scripts_taken_back;
     if (c->held() == Hold::kNone) c->hold(Hold::kDrain);
   }
   if (const std::string denial = late_denial(worker_.node(), caller, spec, args, exec.get()); !denial.empty()) {

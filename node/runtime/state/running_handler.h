@@ -12,21 +12,21 @@ namespace guccho::runtime {
 class RunningHandler {
  public:
   RunningHandler(const commands::CommandSpec& its_spec, const commands::Caller& its_caller, const resp::Buffer& its_out,
-                 const store::Keyspace& data)
+                 const store::Keyspace* data)
       : caller(its_caller),
         spec(its_spec),
         out(its_out),
         reply_start(its_out.size()),
         outer_(std::exchange(innermost_, this)),
         data_(data),
-        changes_(data.change_count()) {}
+        changes_(data != nullptr ? data->change_count() : 0) {}
   ~RunningHandler() { innermost_ = outer_; }
   RunningHandler(const RunningHandler&) = delete;
   RunningHandler& operator=(const RunningHandler&) = delete;
 
   // Null between commands.
   static RunningHandler* innermost() { return innermost_; }
-  bool has_changed_data() const { return data_.change_count() != changes_; }
+  bool has_changed_data() const { return data_ != nullptr && data_->change_count() != changes_; }
 
   const commands::Caller& caller;
   const commands::CommandSpec& spec;
@@ -37,7 +37,7 @@ class RunningHandler {
  private:
   static inline thread_local RunningHandler* innermost_ = nullptr;
   RunningHandler* const outer_;
-  const store::Keyspace& data_;
+  const store::Keyspace* const data_;  // null: the command has no keys
   const uint64_t changes_;
 };
 

@@ -25,8 +25,9 @@ struct Tentative {
   struct Effect {
     enum class Kind : uint8_t { kChange, kRead, kMessage, kShardMessage };
     Kind kind = Kind::kChange;
-    uint16_t home = 0;    // the worker of a client that read the key
-    uint64_t client = 0;  // that changed or read the key
+    bool is_for_node = false;  // the message is of a client of the cluster port
+    uint16_t home = 0;         // the worker of a client that read the key
+    uint64_t client = 0;       // that changed or read the key
     Database db = {};
     Slot slot = {};
     uint32_t event_class = 0;

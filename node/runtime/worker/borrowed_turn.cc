@@ -18,32 +18,35 @@ std::unique_lock<std::mutex> Worker::begin_borrowed_turn() {
       routes_version_ != node_.routes.version() || memory_gate_.needs_turn() || output_.was_fenced()) {
     return {};
   }
-  clock_ = {.now = wall_now(), .command_start = nanos_now()};
-  databases_.set_access_clock(clock_.now);
+  read_clocks();
   return borrowed;
 }
 
 // The worker is woken for the work that its timeout does not know of.
 void Worker::end_borrowed_turn(uint64_t start) {
   mailbox_.flush();
+  held_.rest();
   stats_.loop_busy_nanos.add(nanos_now() - start);
-  if (sleep_lock_.take_work() || !connections_.scheduled().empty() || !connections_.closed().empty() ||
+  if (partition_.needs_keeper.load() || !connections_.scheduled().empty() || !connections_.closed().empty() ||
       !tracking_.changed.empty() || mailbox_.has_input() || memory_gate_.needs_turn() ||
-      databases_.sum(&store::Keyspace::pending_frees) > 0) {
+      partition_.databases.sum(&store::Keyspace::pending_frees) > 0) {
     wake();
   }
 }
 
-// Serving a blocked client may need the exclusive section, which takes the worker's own thread.
 bool Worker::apply_in_borrowed_turn(dataset::Batch& batch) {
   if (!batch.has_only_short_commands() || batch.size() > kMostBorrowedCommands || batch.bytes() > kMostBorrowedBytes)
     return false;
   const std::unique_lock borrowed = begin_borrowed_turn();
-  if (!borrowed || !applies_.empty() || !blocked().empty()) return false;
+  if (!borrowed || has_applies()) return false;
   const uint64_t start = clock_.command_start;
+  if (!partitions_.take(needed_by(&batch), PartitionGate::Length::kUnknown)) {
+    end_borrowed_turn(start);
+    return false;
+  }
   batch.apply(*this);
   applied_batches_.fetch_add(1, std::memory_order_release);
-  finish_unit();
+  unit_end_.finish();
   end_borrowed_turn(start);
   return true;
 }

@@ -58,11 +58,7 @@ void Channels::deliver_from_cluster(bool sharded, std::string_view channel, std:
   using Origin = PublishedMessage::Origin;
   const auto shared = std::make_shared<const PublishedMessage>(PublishedMessage{
       sharded ? Origin::kCopy : Origin::kBroadcast, sharded, std::string(channel), std::string(message)});
-  for (const uint16_t w : receivers) {
-    Worker& to = node_.workers.at(w);
-    to.mailbox().published().add({shared});
-    to.wake();
-  }
+  for (const uint16_t w : receivers) node_.workers.at(w).mailbox().post(shared);
 }
 
 // ---- client-side caching ----

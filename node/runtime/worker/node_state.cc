@@ -35,6 +35,7 @@ NodeState::NodeState(const config::Config& config, WorkerHost& node)
             stats.exclusive_nanos.add(nanos);
             stats.exclusive_latency.record(nanos);
           }),
+      partition_locks(static_cast<uint16_t>(config.io_threads), [this](uint16_t i) { workers.at(i).wake(); }),
       workers(*this, static_cast<uint16_t>(config.io_threads)),
       config_(std::make_shared<const config::Config>(config)) {}
 

@@ -32,6 +32,7 @@
 #include "node/runtime/state/slot_hold.h"
 #include "node/runtime/state/user_registry.h"
 #include "node/runtime/worker/channels.h"
+#include "node/runtime/worker/core/partition_locks.h"
 #include "node/runtime/worker/core/pubsub.h"
 #include "node/runtime/worker/host.h"
 #include "node/runtime/worker/node_search.h"
@@ -75,7 +76,7 @@ class NodeState {
   SlotSet locked_slots();
   // Whether another primary may still need this shard's decision. If so, the router asks them all.
   bool may_be_asked_to_decide();
-  // By the workers of its keys, or inside the exclusive section. Its effects are dropped.
+  // With the partitions of its keys, or inside the exclusive section. Its effects are dropped.
   void undo(Tentative& tentative);
   // Inside the exclusive section: undoes the writes of all locks, and ends those that are not prepared.
   void undo_all_tentative();
@@ -93,7 +94,7 @@ class NodeState {
   uint64_t term() const { return term_.load(); }
   // Raises the fence if the control thread is so late that peers may suspect this node, or if the lease has ended.
   void notice_absence();
-  // Whether some script was seen to touch keys of several workers: only then are scripts looked up before they run.
+  // Whether some script was undone for a busy partition: only then are scripts looked up before they run.
   bool has_far_scripts() const { return far_scripts_.load(std::memory_order_relaxed); }
   void note_far_script() { far_scripts_.store(true, std::memory_order_relaxed); }
 
@@ -135,6 +136,7 @@ class NodeState {
   HugePages huge_pages;
   MemoryKeeper memory_keeper{*this};
   ExclusiveSection exclusive;
+  PartitionLocks partition_locks;
   Workers workers;
 
  private:

@@ -1,16 +1,17 @@
-// A worker: one thread with one event loop, the keyspaces of its slots, and the connections that it was given. The loop
+// A worker: one thread with one event loop, the connections that it was given, and the upkeep of one partition. The loop
 // is its own job. Each other job has a part. The parts lie in layers, one a folder, and each gets the parts below it
 // that it uses. No part knows this class.
 //
-// A turn parks if the exclusive section is asked for, takes the messages of other workers, and serves the sockets that
-// are ready. Then it commits: it appends its writes to the log, sends its messages, and only then writes to sockets. So
-// no reply leaves before the log covers it.
+// A turn parks if the exclusive section is asked for, reads its mail, and serves the sockets that are ready. It runs
+// their commands itself, on the partitions that these need. Then it commits: it appends its writes to the log, sends its
+// messages, releases its partitions, and only then writes to sockets. So no reply leaves before the log covers it.
 #pragma once
 
 #include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <thread>
@@ -41,9 +42,9 @@
 #include "node/runtime/worker/execution/eviction.h"
 #include "node/runtime/worker/execution/execute.h"
 #include "node/runtime/worker/execution/node_checks.h"
+#include "node/runtime/worker/execution/partition_gate.h"
 #include "node/runtime/worker/execution/script_run.h"
 #include "node/runtime/worker/execution/script_runner.h"
-#include "node/runtime/worker/execution/section.h"
 #include "node/runtime/worker/execution/section_jobs.h"
 #include "node/runtime/worker/execution/transaction_runner.h"
 #include "node/runtime/worker/execution/unit_end.h"
@@ -52,10 +53,8 @@
 #include "node/runtime/worker/lookup/script_inspector.h"
 #include "node/runtime/worker/node_state.h"
 #include "node/runtime/worker/notify/invalidate.h"
+#include "node/runtime/worker/notify/mail_reader.h"
 #include "node/runtime/worker/notify/publish.h"
-#include "node/runtime/worker/tasks/held_commands.h"
-#include "node/runtime/worker/tasks/task_executor.h"
-#include "node/runtime/worker/tasks/task_runner.h"
 #include "node/runtime/worker/upkeep/defragment.h"
 #include "node/runtime/worker/upkeep/expiry.h"
 #include "node/runtime/worker/upkeep/key_lists.h"
@@ -83,7 +82,7 @@ class Worker final : public WorkerState, public migration::Worker, public datase
 
   // ---- any thread ----
   void wake() override { mailbox_.wake(); }
-  void post(std::function<void()> work) override { mailbox_.post(std::move(work)); }
+  void post_to_partition(std::function<void()> work) override;
   bool push_batch(std::unique_ptr<dataset::Batch>& batch) override;
   uint64_t applied_batches() const override { return applied_batches_.load(std::memory_order_acquire); }
   // The AOF or a replica has more of the log. The caller itself may write to so many connections, which are deducted.
@@ -96,7 +95,7 @@ class Worker final : public WorkerState, public migration::Worker, public datase
   void refresh_routes() override;
   const cluster::View& view() const override { return *routes_->view; }
   Connection* find_connection(uint64_t id) { return connections_.find(id); }
-  void finish_unit() override { unit_end_.finish(); }
+  void finish_unit() override { unit_end_.finish_everywhere(); }
   int64_t append_log_batch() override { return WorkerState::append_log_batch(); }
   // Connections and jobs that a pause holds back try again.
   void release_paused();
@@ -106,14 +105,13 @@ class Worker final : public WorkerState, public migration::Worker, public datase
   void wake_at_lock(uint64_t client);
 
   // ---- for the threads of migration, replication and files ----
-  // This is a turn within the turn of a script, here or on another worker: posted work must leave the data alone.
-  bool serves_busy() const override { return WorkerState::serves_busy(); }
+  bool has_partition() const override { return holds_own_partition() && !is_nested(); }
   bool has_client(uint64_t id) override { return find_connection(id) != nullptr; }
   bool search_delays_purge_of(Slot slot) const override { return searches_.delays_purge_of(slot); }
   void close_client(uint64_t id) override;
   void set_snapshot(std::function<dataset::SnapshotStep()> step) override { snapshot_step_ = std::move(step); }
   void watch_key(Database db, std::string_view key, const commands::WatchFlag& changed) override {
-    watches_.add(key, changed, false, db);
+    partition_.watches.add(key, changed, false, db);
   }
   void announce_drop(Database db, std::span<const std::string> keys, const discard::Permit& /*permit*/) override {
     executor_.announce_drop(db, keys);
@@ -122,8 +120,9 @@ class Worker final : public WorkerState, public migration::Worker, public datase
                          std::span<const std::string_view> args, dataset::Place place) override {
     return executor_.apply(source, spec, args, place);
   }
-  dataset::Databases& databases() override { return databases_; }
-  migration::LeavingKeys& leaving() override { return leaving_; }
+  dataset::Databases& databases() override { return partition_.databases; }
+  dataset::Databases& databases_of(Slot slot) override { return partition_of(slot).databases; }
+  migration::LeavingKeys& leaving() override { return partition_.leaving; }
   commands::EffectSink& effects() override { return executor_; }
 
   // ---- the parts that the router and the node use ----
@@ -137,36 +136,58 @@ class Worker final : public WorkerState, public migration::Worker, public datase
   WaitingClients& waiting() { return waiting_; }
   PubSub& pubsub() { return pubsub_; }
   Tracker& tracker() { return tracker_; }
-  SectionAccess& section() { return section_; }
   Executor& executor() { return executor_; }
   Eviction& eviction() { return eviction_; }
   Blocking& blocking() { return blocking_; }
   OwnerSteps& owner_steps() { return owner_steps_; }
   SectionJobs& section_jobs() { return section_jobs_; }
-  HeldCommands& held() { return held_; }
   Clients& clients() { return clients_; }
   Defragmenter& defragmenter() { return defragmenter_; }
   Searches& searches() { return searches_; }
   MemoryUpkeep& memory_upkeep() { return memory_upkeep_; }
 
  private:
+  // ---- worker.cc ----
   Millis sleep_time(bool parked);
-  void serve_while_busy(Millis timeout) override;
+  void read_clocks();
   void end_absence();
-  void take_applies();
-  std::unique_lock<std::mutex> begin_borrowed_turn();
-  void end_borrowed_turn(uint64_t start);
-  bool apply_in_borrowed_turn(dataset::Batch& batch);
+  void release_waiting_clients();
   void commit_turn();
   void measure_turn(uint64_t start);
   void periodic();
-  void step_snapshot(uint64_t turn_start, bool idle);
+  // ---- nested_turn.cc ----
+  void serve_beside_script(Nesting nesting, Millis timeout) override;
+  // ---- borrowed_turn.cc ----
+  std::unique_lock<std::mutex> begin_borrowed_turn();
+  void end_borrowed_turn(uint64_t start);
+  bool apply_in_borrowed_turn(dataset::Batch& batch);
+  // ---- keeper_turn.cc ----
+  bool has_upkeep(uint64_t now);
+  Millis time_until_upkeep(uint64_t now);
+  // False: the partition is busy.
+  bool keep_partition();
+  void run_partition_work();
+  bool has_applies() const { return next_apply_ || !applies_.empty(); }
+  PartitionSet needed_by(const dataset::Batch* batch) const;
+  void take_applies();
+  void partition_periodic();
+  void put_snapshot_off(uint64_t turn_start);
+  void step_snapshot();
 
   std::thread thread_;
   uint64_t term_ = 0;  // NodeState::term() at these routes
   uint64_t next_periodic_ = 0;
   UnixMillis passed_hold_{};  // the end of the last backup hold whose waiters this worker has released
   uint64_t periodic_count_ = 0;
+  // Work that waits for the worker's own partition.
+  struct Due {
+    bool periodic = false;
+    bool once_a_second = false;
+    bool turn_at_lock = false;
+    std::optional<bool> recheck = {};  // of blocked clients, after a change of routes: whether this node was a primary
+    std::vector<std::function<void()>> work = {};
+  };
+  Due due_;
   uint64_t turn_cpu_mark_ = 0;  // thread CPU time at the end of the last turn; 0: not measured
 
   // The parts, from the lowest layer up. Each uses only earlier ones, and the router.
@@ -176,7 +197,7 @@ class Worker final : public WorkerState, public migration::Worker, public datase
   LockGate lock_gate_{*this, {script_inspector_}};
   // connection/
   ConnectionTable connections_{*this};
-  ReadAhead read_ahead_{databases_, index_, count_};
+  ReadAhead read_ahead_{*this};
   MemoryGate memory_gate_{*this, {connections_}};
   ClientLimits client_limits_{*this, {connections_}};
   OutputGate output_{*this, {connections_, client_limits_}};
@@ -184,50 +205,46 @@ class Worker final : public WorkerState, public migration::Worker, public datase
   // notify/
   PubSub pubsub_{*this, {connections_, router_}};
   Tracker tracker_{*this, {connections_, router_}};
+  MailReader mail_{*this, {connections_, pubsub_, tracker_, router_}};
   // execution/
-  SectionAccess section_{*this};
   Executor executor_{*this, {script_inspector_, output_, pubsub_, tracker_}};
   Eviction eviction_{*this, {connections_, executor_}};
   NodeChecks node_checks_{*this, {eviction_}};
-  Blocking blocking_{*this, {locator_, lock_gate_, connections_, waiting_, section_, executor_, node_checks_}};
+  Blocking blocking_{*this, {locator_, lock_gate_, executor_, node_checks_}};
+  UnitEnd unit_end_{*this, {pubsub_, tracker_, blocking_}};
+  PartitionGate partitions_{*this, {connections_, unit_end_}};
   Trial trial_{*this, {executor_, eviction_}};
   ScriptRunner scripts_{
-      *this, {script_inspector_, locator_, lock_gate_, section_, executor_, eviction_, node_checks_, trial_}};
+      *this, {script_inspector_, locator_, lock_gate_, unit_end_, executor_, eviction_, node_checks_, trial_}};
   OwnerSteps owner_steps_{*this, {lock_gate_, executor_, node_checks_}};
   TransactionRunner transaction_runner_{*this, {script_inspector_, executor_, owner_steps_, trial_}};
-  UnitEnd unit_end_{*this, {pubsub_, tracker_, section_, blocking_}};
-  SectionJobs section_jobs_{*this, {lock_gate_, connections_, section_, blocking_, unit_end_}};
-  // tasks/
-  TaskExecutor task_executor_{*this, {locator_, executor_, blocking_, transaction_runner_, unit_end_}};
-  HeldCommands held_{*this, {script_inspector_, lock_gate_, memory_gate_, task_executor_}};
-  TaskRunner tasks_{
-      *this,
-      {connections_, read_ahead_, pubsub_, tracker_, eviction_, blocking_, unit_end_, task_executor_, held_, router_}};
+  SectionJobs section_jobs_{*this, {lock_gate_, connections_, unit_end_}};
   // dispatch/
   Transactions transactions_{*this,
                              {script_inspector_, locator_, lock_gate_, connections_, waiting_, executor_,
-                              owner_steps_, transaction_runner_, section_jobs_, tasks_, router_}};
+                              owner_steps_, transaction_runner_, section_jobs_, router_}};
   Admission admission_{*this,
                        {script_inspector_, locator_, lock_gate_, memory_gate_, output_, waiting_, eviction_,
-                        node_checks_, section_jobs_, held_, transactions_, router_}};
+                        node_checks_, partitions_, transactions_, router_}};
   Dispatcher dispatcher_{
       *this,
       {script_inspector_, locator_, lock_gate_, connections_, memory_gate_, waiting_, executor_, node_checks_,
-       blocking_, unit_end_, section_jobs_, held_, tasks_, transactions_, admission_, router_}};
+       blocking_, unit_end_, section_jobs_, partitions_, transactions_, admission_, router_}};
   Clients clients_{*this,
-                   {connections_, read_ahead_, memory_gate_, client_limits_, waiting_, pubsub_, tracker_, held_, tasks_,
+                   {connections_, read_ahead_, memory_gate_, client_limits_, waiting_, pubsub_, tracker_, blocking_,
                     dispatcher_, router_}};
   // upkeep/
   Expiry expiry_{*this, {executor_}};
   Defragmenter defragmenter_{*this};
   KeyLists key_lists_{*this};
   Searches searches_{*this, {connections_, eviction_}};
-  MemoryUpkeep memory_upkeep_{*this, {connections_, memory_gate_, eviction_, held_, defragmenter_}};
+  MemoryUpkeep memory_upkeep_{*this, {connections_, memory_gate_, eviction_, defragmenter_}};
   std::unique_ptr<Forwarder> router_;
 
   // This worker's share of the primary's stream or of a file, which another thread deals out.
   static constexpr size_t kApplyCapacity = 256;
   SpscQueue<std::unique_ptr<dataset::Batch>, kApplyCapacity> applies_;
+  std::unique_ptr<dataset::Batch> next_apply_;  // it has left the queue, and waits for its partitions
   std::atomic<uint64_t> applied_batches_{0};
 
   // A snapshot that is under way: continued a little each turn.
@@ -236,6 +253,11 @@ class Worker final : public WorkerState, public migration::Worker, public datase
   uint64_t snapshot_not_before_ = 0;  // clients' work puts the next step off
   uint64_t snapshot_due_ = 0;         // but no further than this
 };
+
+// How long a poller must sleep to reach `due`. Both times are by nanos_now().
+inline Millis millis_until(uint64_t due, uint64_t now) {
+  return Millis(now >= due ? 0 : static_cast<int64_t>((due - now) / 1'000'000 + 1));
+}
 
 // The worker whose thread this is; null on other threads.
 extern thread_local Worker* current_worker;

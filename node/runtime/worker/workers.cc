@@ -13,8 +13,8 @@ namespace {
 void break_watches(Worker& worker, Database watched, Database holder) {
   store::Keyspace* data = worker.databases().find(holder);
   if (data == nullptr) return;
-  worker.watches().touch_existing([&](std::string_view key) { return data->find({key_slot(key), key}) != nullptr; },
-                                  watched);
+  worker.partition().watches.touch_existing(
+      [&](std::string_view key) { return data->find({key_slot(key), key}) != nullptr; }, watched);
 }
 
 }  // namespace
@@ -53,20 +53,19 @@ void Workers::post_to(uint16_t worker, std::function<void()> work) const {
 }
 
 void Workers::post_to_client(uint16_t worker, uint64_t client, std::function<void(Connection&)> work) const {
-  at(worker).post([&home = at(worker), client, work = std::move(work)] {
+  auto find = [&home = at(worker), client, work = std::move(work)] {
     if (Connection* c = home.find_connection(client)) work(*c);
-  });
+  };
+  at(worker).post(std::move(find), Mailbox::Order::kBesideScript);
 }
 
 void Workers::complete(Deferred reply_to, std::string resp_bytes, Errors errors) {
-  Worker& w = at(reply_to.worker);
-  w.post([&w, errors, id = reply_to.client_id, bytes = std::move(resp_bytes)] {
-    Connection* c = w.find_connection(id);
-    if (c == nullptr || c->closing()) return;
+  post_to_client(reply_to.worker, reply_to.client_id, [errors, bytes = std::move(resp_bytes)](Connection& c) {
+    if (c.closing()) return;
     if (errors == Errors::kCounted && bytes.starts_with('-'))
-      w.stats().errors.record(std::string_view(bytes).substr(1));
-    c->push_output(bytes);
-    c->release();
+      c.home().stats().errors.record(std::string_view(bytes).substr(1));
+    c.push_output(bytes);
+    c.release();
   });
 }
 
@@ -228,7 +227,8 @@ void Workers::many_keys_change() {
   node_.undo_all_tentative();
   node_.host.keys_removed();
   for (auto& w : workers_) {
-    if (!w->blocked().empty()) w->blocked().touch_all();
+    w->partition().blocked.touch_all();
+    w->partition().needs_keeper.store(true);
     w->tracker().all_keys_changed();
     w->wake();
   }

@@ -61,8 +61,10 @@ class Workers final : public commands::DataHost {
   uint64_t bytes_in_slot(Slot slot) const;
   bool uses_other_databases() const;
 
-  // ---- inside the exclusive section ----
+  // With the slot's partition.
   store::Keyspace& keyspace_of(Slot slot, Database db) override;
+
+  // ---- inside the exclusive section ----
   void swap_databases(Database a, Database b) override;
   void flush_all(const discard::Permit& permit);
   // Erases the keys of slots that another node owns now, and tells our replicas.

@@ -11,13 +11,16 @@ BUSY_SCRIPT = "BUSY Redis is busy running a script. You can only call SCRIPT KIL
 
 
 class Endless:
-    """A command on a connection of its own, sent and not answered until something ends it."""
+    """A command on a connection of its own or a given one, sent and not answered until something ends it."""
 
-    def __init__(self, server, *command):
-        self.connection = server.connect(timeout=30)
+    def __init__(self, server, *command, connection=None):
+        self.is_borrowed = connection is not None
+        self.connection = connection or server.connect(timeout=30)
         self.connection.send(resp.encode(*command))
 
     def answer(self):
+        if self.is_borrowed:
+            return self.connection.read()
         with self.connection as connection:
             return connection.read()
 
@@ -30,10 +33,10 @@ class ScriptCase(Case):
         return server
 
     def busy(self, server, key, text=BUSY_SCRIPT):
-        """Waits until a command for the key's worker is refused."""
+        """Waits until a command for the key's partition is refused."""
         until(lambda: str(server.ask("GET", key)) == text, 10, "the worker is busy")
 
     @staticmethod
     def of_workers(count):
-        """A key of each worker."""
+        """A key of each worker's partition."""
         return [next(key for key in map(str, range(1000)) if slot_of(key) % count == worker) for worker in range(count)]

@@ -26,6 +26,7 @@ class OneWorker final : public Host, public Worker {
   }
   uint64_t applied_batches() const override { return applied_; }
   void wake() override { databases_.free_step(SIZE_MAX); }
+  Databases& databases_of(Slot) override { return databases(); }
   Databases& databases() override { return databases_; }
   std::string_view apply(Source, const commands::CommandSpec&, std::span<const std::string_view>, Place) override {
     return {};

@@ -6,9 +6,9 @@ namespace {
 
 using DispatcherTest = Rig;
 
-TEST_F(DispatcherTest, RepliesKeepTheirOrderAcrossWorkers) {
+TEST_F(DispatcherTest, RepliesKeepTheirOrderAcrossPartitions) {
   EXPECT_EQ(ask(connect(0), "SET a 1;SET b 2;GET a;GET b;PING"), "+OK|+OK|$1|1|$1|2|+PONG|");
-  EXPECT_EQ(worker(0).stats().handover_commands.value(), 2U);
+  EXPECT_EQ(worker(1).databases()[Database()].keys(), 1U);
 }
 
 TEST_F(DispatcherTest, ArityComesBeforeTheLoginAndTheLoginBeforeTheRoute) {
@@ -65,7 +65,7 @@ TEST_F(LocatorTest, KeysOfBothWorkersNeedACallerThatMayNameAnyKeys) {
   EXPECT_TRUE(worker(0).locator().find_target({}, *commands::resolve(args), args).refusal);
   const Target target = worker(0).locator().find_target({.any_keys = true}, *commands::resolve(args), args);
   EXPECT_FALSE(target.refusal);
-  EXPECT_TRUE(target.several_workers);
+  EXPECT_EQ(target.partitions, PartitionSet::all(2));
 }
 
 TEST(Refusal, ItsKindFollowsTheDecision) {

@@ -114,6 +114,7 @@ TEST(ExclusiveSection, WhoSeizesItIsAloneWithTheDataOfAll) {
   constexpr int kSeizures = 200;
   Data data(kWorkers);
   std::atomic<bool> disturbed{false};
+  std::atomic<bool> has_all_partitions{false};
   std::atomic<int> works{0};
   ExclusiveSection section(
       kWorkers, [](size_t) {}, [](uint64_t) {});
@@ -136,10 +137,12 @@ TEST(ExclusiveSection, WhoSeizesItIsAloneWithTheDataOfAll) {
             works.fetch_add(1);
           });
         }
-        // Refused: another is at it, and waits for this one.
-        while (!section.seize()) section.park();
+        // Another is at it, and waits for this one.
+        while (has_all_partitions.exchange(true)) section.park();
+        section.seize();
         look();
         section.release();
+        has_all_partitions.store(false);
       }
       while (section.requested()) section.park();
       section.leave();

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "node/runtime/worker/core/worker_message.h"
+#include "node/runtime/worker/core/exec_job.h"
 
 namespace guccho::runtime {
 namespace {

@@ -16,14 +16,12 @@ class MailboxTest : public ::testing::Test {
     for (Mailbox* each : {&a_, &b_}) each->connect({&a_, &b_});
     poller_.add(b_.fd(), EPOLLIN | EPOLLET, b_.handler());
   }
-  void reply(uint64_t client, std::string_view bytes) {
-    a_.replies_to(1).bytes.append(bytes);
-    a_.replies_to(1).headers.push_back({.client_id = client, .sequence = 0, .bytes = bytes.size()});
-  }
+  void invalidate(std::string key) { a_.to(1).invalidations.push_back({.client = 1, .key = std::move(key)}); }
   std::string received() {
-    std::string bytes;
-    for (WorkerMessage message; b_.receive(0, message);) bytes += message.replies->bytes.view();
-    return bytes;
+    std::string keys;
+    PublishedMessages published;
+    for (const WorkerMessage& message : b_.receive(published)) keys += message.invalidations.front().key;
+    return keys;
   }
 
   static constexpr Millis kLong{600'000};
@@ -34,39 +32,33 @@ class MailboxTest : public ::testing::Test {
 };
 
 TEST_F(MailboxTest, MessagesArriveInOrderAndOnlyAfterAFlush) {
-  reply(1, "one");
+  invalidate("one");
   EXPECT_FALSE(b_.has_input());
   a_.flush();
-  reply(1, "two");
+  invalidate("two");
   a_.flush();
   a_.flush();
   EXPECT_EQ(received(), "onetwo");
   EXPECT_EQ(stats_.handover_batches.value(), 2U);
 }
 
-TEST_F(MailboxTest, ABatchThatWasReadIsFilledAgain) {
-  const TaskBatch* batch = &a_.tasks_to(1, 7);
+TEST_F(MailboxTest, ASentMessageWakesItsReceiverOnlyAtTheFlush) {
+  invalidate("one");
+  a_.send();
+  EXPECT_TRUE(b_.has_mail());
+  EXPECT_FALSE(b_.end_sleep());
   a_.flush();
-  WorkerMessage message;
-  ASSERT_TRUE(b_.receive(0, message));
-  b_.give_back(0, std::move(message.tasks));
-  b_.replies_to(0);
-  b_.flush();
-  ASSERT_TRUE(a_.receive(1, message));
-  EXPECT_EQ(&a_.tasks_to(1, 8), batch);
-  EXPECT_EQ(batch->routes_version, 8U);
+  EXPECT_TRUE(b_.end_sleep());
 }
 
-TEST_F(MailboxTest, ANestedTurnSendsCompleteRepliesAndKeepsTheUnfinishedOne) {
-  reply(1, "done");
-  resp::Buffer& in_use = a_.replies_to(1).bytes;
-  in_use.append("half");
-  std::vector<WorkerMessage> aside = a_.put_aside();
-  a_.flush();
-  EXPECT_EQ(received(), "done");
-  a_.put_back(std::move(aside));
-  EXPECT_EQ(&a_.replies_to(1).bytes, &in_use);
-  EXPECT_EQ(a_.replies_to(1).headers[0].client_id, 0U);
+TEST_F(MailboxTest, OnlyMarkedWorkRunsBesideAScript) {
+  std::string order;
+  b_.post([&] { order += "after "; });
+  b_.post([&] { order += "beside "; }, Mailbox::Order::kBesideScript);
+  b_.run_posted(Mailbox::Order::kBesideScript);
+  EXPECT_TRUE(b_.has_input());
+  b_.run_posted();
+  EXPECT_EQ(order, "beside after ");
 }
 
 TEST_F(MailboxTest, ARunningWorkerIsWokenWithoutAnEvent) {

@@ -69,7 +69,7 @@ TEST_F(TrackerTest, APrefixHoldsAtAllWorkersUntilItsClientLeaves) {
     EXPECT_EQ(reader.read(), ">2|$10|invalidate|*1|$1|a|");
   }
   settle();
-  EXPECT_FALSE(worker(1).tracking().wanted);
+  EXPECT_TRUE(worker(1).tracking().prefixes.empty());
 }
 
 TEST_F(TrackerTest, AFlushInvalidatesAllKeys) {

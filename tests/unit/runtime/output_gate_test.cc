@@ -6,12 +6,11 @@ namespace {
 
 class OutputGateTest : public Rig {
  protected:
-  // The write has run at worker 1, and the fence is up before its reply has left worker 0.
+  // The write has run, and the fence is up before its reply has left.
   Client write_before_the_fence() {
     Client client = connect(0);
     client.write("SET a 1");
-    turn(0);
-    turn(1);
+    worker(0).find_connection(client.id)->requests.read_input();
     node.fence.set_loss_pending(true);
     settle();
     EXPECT_EQ(client.read(), "");
@@ -52,7 +51,7 @@ TEST_F(OutputGateTest, KeptRepliesGoOnlyWhenAnElectionTakesSlots) {
   EXPECT_TRUE(replies().empty());
 }
 
-TEST_F(OutputGateTest, RepliesOfBothWorkersLeaveInOneWrite) {
+TEST_F(OutputGateTest, RepliesFromBothPartitionsLeaveInOneWrite) {
   const Client client = connect(0);
   EXPECT_EQ(ask(client, "GET b;GET a"), "$-1|$-1|");
   EXPECT_EQ(worker(0).stats().writes.value(), 1U);

@@ -29,7 +29,7 @@ struct Client {
 };
 
 // A primary with two workers and all slots. Its cluster has one other primary, at 10.0.0.2:7000.
-// "b" is a key of worker 0 (slot 3300), and "a" one of worker 1 (slot 15495).
+// "b" is a key of partition 0 (slot 3300), and "a" one of partition 1 (slot 15495).
 class Rig : public WorkerHost, public ::testing::Test {
  protected:
   Rig();

@@ -6,15 +6,15 @@ namespace {
 
 using TransactionsTest = Rig;
 
-TEST_F(TransactionsTest, ATransactionRunsAtTheWorkerOfItsKeys) {
+TEST_F(TransactionsTest, ATransactionRunsAtTheWorkerOfItsConnection) {
   EXPECT_EQ(ask(connect(0), "MULTI;INCR a;INCR a;EXEC"), "+OK|+QUEUED|+QUEUED|*2|:1|:2|");
-  EXPECT_EQ(worker(1).stats().commands[commands::find_command("incr")->id].calls.value(), 2U);
+  EXPECT_EQ(worker(0).stats().commands[commands::find_command("incr")->id].calls.value(), 2U);
 }
 
 TEST_F(TransactionsTest, AChangeAtAnotherWorkerBreaksTheWatch) {
   const Client client = connect(0);
   EXPECT_EQ(ask(client, "WATCH a"), "+OK|");
-  EXPECT_EQ(worker(1).watches().size(), 1U);
+  EXPECT_EQ(worker(1).partition().watches.size(), 1U);
   EXPECT_EQ(ask(connect(1), "SET a 5"), "+OK|");
   EXPECT_EQ(ask(client, "MULTI;INCR a;EXEC;GET a"), "+OK|+QUEUED|*-1|$1|5|");
 }
@@ -78,22 +78,9 @@ TEST_F(ExpiryTest, DueKeysGoUnlessWritesArePaused) {
   EXPECT_EQ(keys_after_a_cycle(), 1U);
 }
 
-using SectionAccessTest = Rig;
+using SectionJobsTest = Rig;
 
-TEST_F(SectionAccessTest, TheSectionOpensTheDataOfOtherWorkers) {
-  node.exclusive.join();
-  worker(1).start();
-  EXPECT_TRUE(worker(0).section().take());
-  EXPECT_EQ(&worker(0).data_owner(key_slot("a")), &worker(1));
-  worker(0).section().release();
-  EXPECT_EQ(&worker(0).data_owner(key_slot("a")), &worker(0));
-  node.shutdown.end(ShutdownState::Phase::kStopping);
-  worker(1).wake();
-  worker(1).join();
-  node.exclusive.leave();
-}
-
-TEST_F(SectionAccessTest, AJobThatWritesWaitsForTheEndOfAPause) {
+TEST_F(SectionJobsTest, AJobThatWritesWaitsForTheEndOfAPause) {
   const Client client = connect(0);
   int runs = 0;
   pause_writes();

@@ -25,7 +25,8 @@ struct BlockHeapTest : testing::TestWithParam<size_t> {
     char fill;
   };
   const size_t page = std::max(GetParam(), system_page_size());
-  BlockHeap heap{page};
+  Arena arena;
+  BlockHeap heap{arena, page};
   Rng rng{7};
   std::vector<Object> objects;
   std::set<char*> chunks;

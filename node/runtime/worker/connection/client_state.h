@@ -1,6 +1,7 @@
 // What the worker's parts and the router note about one client, beside the Session that commands see.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -10,11 +11,12 @@
 #include "node/replication/replica_hello.h"
 #include "node/runtime/state/bus_outbox.h"
 #include "node/runtime/worker/connection/pipeline_order.h"
+#include "node/runtime/worker/core/wait_state.h"
 
 namespace guccho::runtime {
 
 struct ClientState : commands::Session {
-  // Commands of one connection that may be under way on other workers; above it the connection is not read.
+  // Commands of one connection that may be under way at other nodes; above it the connection is not read.
   static constexpr size_t kMaxOutstanding = 4096;
 
   // The reply of the command that runs is not sent (CLIENT REPLY).
@@ -74,7 +76,6 @@ struct ClientState : commands::Session {
     std::vector<uint16_t> read_slots;  // of its last reads in lanes (Lanes::may_follow_reads)
     uint32_t in_lanes = 0;             // commands
     uint32_t reads_to_keep = 0;
-    uint32_t scripts_taken_back = 0;
     bool sends_batches = false;  // it had all its replies when its last commands were dispatched
     bool gathers = false;        // its job may take further commands, and all others wait (Forwarder::may_join)
     bool read_replica = false;   // since it last had nothing outstanding
@@ -91,18 +92,22 @@ struct ClientState : commands::Session {
   bool counted_as_router = false;  // and not for maxclients
   bool link_watched = false;       // net/link_watch.h
   bool in_flush_list = false;
-  bool handed_over = false;  // commands to other workers since the last flush
-  // By which routes the last of these were sent, or the last command of the router port that had to leave.
-  uint64_t routes_version = 0;
-  bool flush_deferred = false;
-  bool awaits_moving = false;  // see maintenance.h
-  UnixMillis moving_until{};   // the end that its last MOVING named
+  uint64_t routes_version = 0;  // by which the last command of the router port that had to leave was sent
+  bool awaits_moving = false;   // see maintenance.h
+  UnixMillis moving_until{};    // the end that its last MOVING named
   net::OutputLimit<UnixMillis> output_limit;
   size_t counted_memory = 0;  // of memory(), in the worker's sum
   replication::ReplicaHello replica_hello;
-  // The worker where its last blocking command waits, or waited.
+  // The partition in which its last blocking command waits, or waited, and the state of that command.
   static constexpr uint16_t kNowhere = 0xffff;
   uint16_t blocked_at = kNowhere;
+  std::shared_ptr<WaitState> blocked_state;
+  // The last command that has waited for a partition.
+  struct PartitionWait {
+    uint64_t after_commands = 0;
+    uint64_t since = 0;  // by nanos_now()
+  };
+  PartitionWait partition_wait;
 };
 
 }  // namespace guccho::runtime

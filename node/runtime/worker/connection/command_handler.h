@@ -19,8 +19,9 @@ struct Ahead {
     const commands::CommandSpec* spec = nullptr;  // null: there is none of that name
     std::optional<store::KeyRef> key;             // the first argument, which most often is one
     const store::Keyspace* data = nullptr;        // to fetch it from
-    bool here = false;                            // the slot of that is this worker's
+    uint16_t partition = 0;                       // of that
     // What is being fetched for it (read_ahead.h).
+    bool is_displaced = false;
     std::string_view element;
     const store::TableCore* elements = nullptr;
     uint64_t element_hash = 0;
@@ -36,12 +37,7 @@ class CommandHandler {
 
   // The command is complete in the query buffer.
   virtual Dispatched dispatch(Connection& c, std::span<const std::string_view> args, const Ahead::Command& known) = 0;
-  // The connection is in the middle of a command, and gets the message after commands_ended().
-  virtual void defer_message(const Connection& c, std::string_view bytes) = 0;
-  virtual void commands_ended() = 0;
-  // The client has read its replies, or is gone. So its commands that wait at that worker go on.
-  virtual void resume_at(uint16_t worker, uint64_t client) = 0;
-  // The client has closed its side while its last command may wait at a worker or at another node.
+  // The client has closed its side while its last command may be blocked, here or at another node.
   virtual void end_wait(Connection& c) = 0;
 };
 

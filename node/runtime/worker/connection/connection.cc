@@ -69,14 +69,14 @@ void Connection::push_output(std::string_view bytes) {
 }
 
 void Connection::push_message(std::string_view bytes) {
-  if (requests.processing() && home_.serves_busy()) return uses_.handler.defer_message(*this, bytes);
+  if (requests.is_interrupted()) return static_cast<void>(late_messages_.append(bytes));
   if (bytes.size() > replies.ready().spare() && !make_room_for(bytes.size())) return;
   replies.ready().append(bytes);
   uses_.connections.schedule(*this);
 }
 
 void Connection::push_behind_replies(std::string_view bytes) {
-  if (!has_outstanding() || (requests.processing() && home_.serves_busy())) return push_message(bytes);
+  if (!has_outstanding() || requests.is_interrupted()) return push_message(bytes);
   replies.tail().append(bytes);
 }
 
@@ -97,8 +97,6 @@ bool Connection::flush(size_t most) {
   const size_t sent = socket.write(replies.ready(), most);
   durability.cleared -= std::min(durability.cleared, sent);
   if (!replies.ready().empty() && durability.waiting == 0) socket.note_unsent();
-  if (!deferred_.empty()) [[unlikely]]
-    resume_deferred();
   requests.room().release_if_answered();
   // The empty buffers of thousands of clients add up before the next periodic check.
   if (memory_pressure() != Pressure::kNone && hold_ == Hold::kNone && !requests.processing()) [[unlikely]] {
@@ -123,6 +121,7 @@ bool Connection::flush(size_t most) {
 void Connection::close_soon() {
   if (closing_) return;
   closing_ = true;
+  if (blocked_state) blocked_state->end();
   uses_.connections.closed().push_back(id);
 }
 

@@ -1,8 +1,7 @@
 // A client connection: it decides when its socket is read and written, when its commands run, and when it ends.
 //
-// Order: commands of one slot take effect in the order sent, replies leave in the order sent;
-// commands about the connection, transactions, and node-wide commands are barriers. Commands of different slots may
-// run on different workers at the same time, as far as pipeline_order.h allows.
+// Commands that run at this node take effect in the order sent, and all replies leave in that order. Commands that the
+// router sends to other nodes may run at the same time, as far as pipeline_order.h allows.
 #pragma once
 
 #include <cstdint>
@@ -41,6 +40,7 @@ enum class Hold : uint8_t {
   kDrain,      // a barrier, or too many commands under way: until all outstanding replies are there
   kDeferred,   // a command's reply comes later (WAIT, CLUSTER ..., SHUTDOWN)
   kExclusive,  // waits for the exclusive section, or for ConnectionTable::release_later()
+  kPartition,  // its next command waits for a partition that another worker holds
   kPaused,     // CLIENT PAUSE, a manual failover, or a lack of memory
   kOutput,     // too much is unsent: until the client reads. Its input is still read, since it may write first
 };
@@ -70,7 +70,7 @@ class Connection final : public EventHandler, public ClientState {
   // ---- replies ----
   // The reply for a reserved place.
   void fill_reply(uint64_t sequence, std::string_view bytes);
-  // The same from another worker, whose batch is not read again.
+  // The same from the mailbox, whose batch is not read again.
   void take_reply(uint64_t sequence, std::string_view bytes);
   bool has_outstanding() const { return !replies.outstanding().empty(); }
   // For the command that has just got a place in the reply order.
@@ -90,6 +90,11 @@ class Connection final : public EventHandler, public ClientState {
 
   // The same, but behind the replies that are outstanding.
   void push_behind_replies(std::string_view bytes);
+  // After its commands have run.
+  void push_late_messages() {
+    if (!late_messages_.empty()) [[unlikely]]
+      push_message(std::exchange(late_messages_, {}));
+  }
 
   // All output so far is judged (output_gate.h).
   void end_use_of_data() {
@@ -102,8 +107,7 @@ class Connection final : public EventHandler, public ClientState {
   // Holds the connection if too many replies are outstanding, or more than `allowance` bytes are unsent.
   bool hold_for_replies(size_t allowance) {
     const bool holds = replies.outstanding().size() >= window ||
-                       (replies.bytes() >= allowance && replies.bytes() >= most_output()) ||
-                       (!deferred_.empty() && has_outstanding());
+                       (replies.bytes() >= allowance && replies.bytes() >= most_output());
     if (holds) hold_ = has_outstanding() ? Hold::kDrain : Hold::kOutput;
     return holds;
   }
@@ -139,9 +143,6 @@ class Connection final : public EventHandler, public ClientState {
   void shrink_buffers();
 
   // ---- under a memory limit (connection_memory.cc) ----
-  // Commands from `sequence` on wait at worker `at` until this client has read (held_commands.h).
-  void note_deferred(uint16_t at, uint64_t sequence);
-  void resume_deferred();
   // Frees the buffers that are empty.
   void free_buffers();
   // A held connection may read again once memory is less short.
@@ -160,7 +161,7 @@ class Connection final : public EventHandler, public ClientState {
   void place_reply(uint64_t sequence, std::string_view bytes, ReplyOrder::Source source);
   // connection_memory.cc
   bool reads_while_held() const;
-  bool waits_for_reader() const { return hold_ == Hold::kOutput || !deferred_.empty(); }
+  bool waits_for_reader() const { return hold_ == Hold::kOutput; }
   size_t most_output() const;
   // False: the connection is closed.
   bool make_room_for(size_t bytes);
@@ -170,12 +171,7 @@ class Connection final : public EventHandler, public ClientState {
   const Uses& uses_;
   Hold hold_ = Hold::kNone;
   bool closing_ = false;
-
-  struct Deferral {
-    uint16_t worker;
-    uint64_t sequence;
-  };
-  std::vector<Deferral> deferred_;
+  std::string late_messages_;  // they came while its script ran
 };
 
 }  // namespace guccho::runtime

@@ -42,7 +42,8 @@ void Connection::abandon() {
 }
 
 bool Connection::owes_replies() const {
-  return !closing_ && (has_outstanding() || !replies.ready().empty() || hold_ == Hold::kExclusive);
+  return !closing_ &&
+         (has_outstanding() || !replies.ready().empty() || hold_ == Hold::kExclusive || hold_ == Hold::kPartition);
 }
 
 void Connection::stop_waiting() {

@@ -23,21 +23,6 @@ bool Connection::reads_while_held() const {
   return waits_for_reader() && (memory_limit() == 0 || would_fit(0, memory_lines().evict));
 }
 
-void Connection::note_deferred(uint16_t at, uint64_t sequence) {
-  deferred_.push_back({at, sequence});
-  uses_.connections.schedule(*this);
-}
-
-// The first place in the reply order always gets its turn, since nothing leaves before it.
-void Connection::resume_deferred() {
-  if (replies.ready().size() >= most_output() && !closing_) return;
-  std::erase_if(deferred_, [this](const Deferral& d) {
-    if (replies.bytes() >= most_output() && d.sequence != replies.outstanding().first() && !closing_) return false;
-    uses_.handler.resume_at(d.worker, id);
-    return true;
-  });
-}
-
 // For output that the client did not ask for, or whose size nobody knew.
 bool Connection::make_room_for(size_t bytes) {
   if (closing_) return false;

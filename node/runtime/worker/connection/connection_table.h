@@ -21,9 +21,10 @@ class ConnectionTable {
   }
   // The connection goes on in the next turn.
   void release_later(uint64_t id) {
-    worker_.post([this, id] {
+    const auto release = [this, id] {
       if (Connection* waiting = find(id)) waiting->release();
-    });
+    };
+    worker_.post(release, Mailbox::Order::kBesideScript);
   }
   // The output gate's next flush looks at the connection.
   void schedule(Connection& c) {

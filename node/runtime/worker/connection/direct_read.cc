@@ -87,18 +87,23 @@ bool RequestReader::read_directly(bool has_waited) {
   const std::optional<SetHead> head = read_set_head(query_.view());
   if (!head || head->value_size < kLeastDirect || head->value_size > kLongRead) return false;
   const Slot slot = key_slot(head->key);
-  store::Keyspace* const data = c_.uses().read_ahead.own_keyspace(slot, c_.db);
+  WorkerState& worker = c_.home();
+  Partition& partition = worker.partition_of(slot);
+  store::Keyspace* const data = partition.databases.find(c_.db);
   const size_t present = query_.size() - head->value_offset;
   const size_t missing = head->value_size - present;
-  if (data == nullptr || !c_.home().routes().served.contains(slot) ||
-      !stays_below_maxmemory(c_.home(), head->value_size)) {
+  // In a nested turn, a script may be using the keyspace.
+  if (data == nullptr || !c_.uses().read_ahead.is_gathering() || !worker.routes().served.contains(slot) ||
+      !stays_below_maxmemory(worker, head->value_size)) {
     return false;
   }
   if (received_bytes(c_.socket.stream()) <= missing) {
     tries_direct_read_ = !has_waited && wake_at(missing + 1);
     return tries_direct_read_;
   }
+  if (!worker.held().exchange_for(PartitionSet::of(partition.index), HeldPartitions::Length::kUnknown)) return false;
 
+  const HeldPartitions::Pin pin(worker.held());
   const store::IncomingValue value(*data, head->value_size);
   char* const gap = query_.reserve(missing + kFirstRead);
   char* const rest = std::copy_n(gap - present, present, value.bytes().data());

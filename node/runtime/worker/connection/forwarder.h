@@ -4,8 +4,8 @@
 
 #include "node/commands/host.h"
 #include "node/runtime/worker/connection/connection.h"
+#include "node/runtime/worker/core/exec_job.h"
 #include "node/runtime/worker/core/target.h"
-#include "node/runtime/worker/core/worker_message.h"
 
 namespace guccho::runtime {
 

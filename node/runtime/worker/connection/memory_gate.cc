@@ -123,7 +123,9 @@ bool MemoryGate::may_be_refused(const RunningHandler& command) const {
   const commands::CommandSpec& spec = command.spec;
   if (commands::is_script_call(spec) || command.caller.from_primary) return false;
   if (spec.has(commands::kReadonly)) return true;
-  const bool of_one_keyspace = spec.where == commands::Where::kOwner && !worker_.node().exclusive.inside();
+  const bool of_one_partition = command.caller.reach == commands::Reach::kSlot || worker_.node().workers.size() == 1;
+  const bool of_one_keyspace =
+      spec.where == commands::Where::kOwner && of_one_partition && !worker_.node().exclusive.inside();
   return spec.has(commands::kWrite) && !spec.has(commands::kBlocking) && of_one_keyspace && !command.has_changed_data();
 }
 

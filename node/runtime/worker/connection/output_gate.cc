@@ -22,10 +22,16 @@ bool awaits_rest_of_batch(const Connection& c, UnixMillis now) {
          std::chrono::abs(now - c.last_interaction) < kLongestBatchWait;
 }
 
+// The rest of its pipeline runs soon, and a send for each stretch would cost both sides more than the commands do.
+bool awaits_partition(const Connection& c, uint64_t now) {
+  constexpr uint64_t kLongestWaitNanos = 10'000'000;
+  constexpr size_t kMostBytes = size_t{256} << 10;
+  return c.held() == Hold::kPartition && !c.closing() && now < c.partition_wait.since + kLongestWaitNanos &&
+         c.replies.ready().size() < kMostBytes;
+}
+
 }  // namespace
 
-// A connection's output waits for one turn while other workers are about to add to it. That most often saves one of two
-// sends. A longer wait only adds latency.
 void OutputGate::flush() {
   node_.notice_absence();
   if (node_.fence.is_up()) return withhold();
@@ -36,17 +42,12 @@ void OutputGate::flush() {
   later_.clear();
   for (Connection* c : flush_list_) {
     // A connection that is processing runs a script, and this is a turn within its turn.
-    if (c->requests.processing() || awaits_rest_of_batch(*c, worker_.now())) {
+    if (c->requests.processing() || awaits_rest_of_batch(*c, worker_.now()) ||
+        awaits_partition(*c, worker_.clock().command_start)) {
       later_.push_back(c);
       continue;
     }
-    const bool more_to_come = c->handed_over && c->has_outstanding();
-    if (more_to_come && !c->replies.ready().empty() && !c->flush_deferred && !c->closing()) {
-      c->flush_deferred = true;
-      later_.push_back(c);
-      continue;
-    }
-    c->in_flush_list = c->handed_over = c->flush_deferred = false;
+    c->in_flush_list = false;
     // The limit holds for a large reply even if the socket would take all of it. As in Redis, a small one always
     // leaves.
     if (c->replies.ready().size() > RequestReader::kReadChunk) [[unlikely]]
@@ -127,7 +128,7 @@ void OutputGate::end_absence() {
     }
   }
   if (lost) {
-    // Other workers may have run the outstanding commands before they knew of the loss.
+    // Other workers may have served the blocked commands before they knew of the loss.
     for (const auto& [id, c] : uses_.connections.all()) {
       if (c->has_outstanding()) c->close_soon();
     }

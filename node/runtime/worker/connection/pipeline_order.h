@@ -1,4 +1,4 @@
-// Whether a pipeline's next command must wait for the earlier ones that other workers or nodes still run. Pure.
+// Whether a pipeline's next command must wait for the earlier ones that other nodes still run. Pure.
 //
 // Commands of one slot keep their order by themselves. The directive pipeline-order says what holds between slots.
 #pragma once

@@ -1,13 +1,14 @@
 // Most of what a small command costs is waiting for memory: the slot's table, its bucket, its entry, and in a big hash,
 // set or sorted set the element's bucket and item. So before the first command is executed, first all tables are asked
 // for, then all buckets, and so on: their waits overlap. And before the first batch is executed, the batches of other
-// connections are read. What is fetched for nothing (the first argument is no key, its slot is another worker's) costs
-// little and changes nothing.
+// connections are read. What is fetched for nothing (the first argument is no key) costs little and changes nothing. The
+// keys of a partition that is busy are left out.
 #include "node/runtime/worker/connection/read_ahead.h"
 
 #include <algorithm>
 #include <array>
 #include <optional>
+#include <ranges>
 #include <utility>
 
 #include "node/base/prefetch.h"
@@ -17,12 +18,52 @@
 
 namespace guccho::runtime {
 
+namespace {
+
+using Commands = std::span<Ahead::Command* const>;
+
+void fetch_buckets(Commands commands) {
+  for (const Ahead::Command* c : commands) c->data->prefetch_bucket(*c->key);
+}
+
+void fetch_entries(Commands commands) {
+  for (Ahead::Command* c : commands) c->is_displaced = c->data->prefetch_entry(*c->key);
+}
+
+void fetch_elements(Commands commands) {
+  // One in six is not in its home bucket, nearly all of these in the next one.
+  bool has_elements = false;
+  for (const Ahead::Command* c : commands) {
+    if (c->is_displaced) c->data->prefetch_entry(*c->key, 1);
+    has_elements |= !c->element.empty();
+  }
+  if (!has_elements) return;
+  for (Ahead::Command* c : commands) {
+    c->elements = c->element.empty() ? nullptr : c->data->element_table(*c->key);
+    if (c->elements == nullptr) continue;
+    prefetch(c->elements);
+    c->element_hash = store::hash_bytes(c->element);
+  }
+  for (const Ahead::Command* c : commands) {
+    if (c->elements != nullptr) c->elements->prefetch(c->element_hash);
+  }
+  for (const Ahead::Command* c : commands) {
+    if (c->elements != nullptr) c->elements->prefetch_items(c->element_hash);
+  }
+}
+
+constexpr std::array kStages = {fetch_buckets, fetch_entries, fetch_elements};
+
+}  // namespace
+
 void ReadAhead::expect(Ahead::Command& command, std::span<const std::string_view> args, Slot slot, Database db) {
   command.key.emplace(slot, args[1]);
-  command.here = slot.value % workers_ == worker_;
-  command.data = databases_.find(db);
-  if (!command.here || command.data == nullptr) return;
-  const int element = command.spec == nullptr ? 0 : command.spec->element;
+  const Partition& partition = worker_.partition_of(slot);
+  command.partition = partition.index;
+  command.data = partition.databases.find(db);
+  if (command.data == nullptr || command.spec == nullptr || command.spec->keys.empty()) return;
+  partitions_ |= PartitionSet::of(partition.index);
+  const int element = command.spec->element;
   const size_t at = element < 0 ? args.size() - static_cast<size_t>(-element) : static_cast<size_t>(element);
   command.element = element != 0 && at < args.size() ? args[at] : std::string_view();
   command.data->prefetch_table(*command.key);
@@ -43,47 +84,44 @@ void ReadAhead::expect(Ahead& ahead, Database db) {
     command.spec = named;
     if (named != nullptr && (named->parent != nullptr || !named->subcommands.empty())) named = nullptr;
     command.key.reset();
-    command.here = false;
     if (args.size() >= 2) expect(command, args, key_slot(args[1]), db);
   }
 }
 
 void ReadAhead::fetch_expected() {
-  if (expected_.size() > 1) {
-    for (const Ahead::Command* c : expected_) c->data->prefetch_bucket(*c->key);
-    displaced_.clear();
-    for (Ahead::Command* c : expected_) {
-      if (c->data->prefetch_entry(*c->key)) displaced_.push_back(c);
+  HeldPartitions& held = worker_.held();
+  const PartitionSet partitions = std::exchange(partitions_, {});
+  if (expected_.size() > 1 && held.is_saturated()) {
+    fetch_briefly();
+  } else if (expected_.size() > 1 && !worker_.only_answers()) {
+    if (!held.has(partitions) && !held.try_add(partitions)) {
+      partitions.for_each_lock([&held](uint16_t lock) { held.try_add(PartitionSet::of(lock)); });
+      std::erase_if(expected_, [&held](const Ahead::Command* c) { return !held.has(PartitionSet::of(c->partition)); });
     }
-    // One in six is not in its home bucket, nearly all of these in the next one.
-    for (const Ahead::Command* c : displaced_) c->data->prefetch_entry(*c->key, 1);
-    // Only those that are about an element stay.
-    std::erase_if(expected_, [this](Ahead::Command* c) {
-      c->elements = c->element.empty() ? nullptr : c->data->element_table(*c->key);
-      if (c->elements == nullptr) return true;
-      guccho::prefetch(c->elements);
-      c->element_hash = store::hash_bytes(c->element);
-      return false;
-    });
-    for (const Ahead::Command* c : expected_) c->elements->prefetch(c->element_hash);
-    for (const Ahead::Command* c : expected_) c->elements->prefetch_items(c->element_hash);
+    for (const auto stage : kStages) stage(expected_);
   }
   expected_.clear();
 }
 
-void ReadAhead::prefetch(Ahead& ahead, Database db) {
-  expect(ahead, db);
-  fetch_expected();
+// Each stage holds one partition at a time, so no other worker waits while the memory arrives.
+void ReadAhead::fetch_briefly() {
+  HeldPartitions& held = worker_.held();
+  const auto same_partition = [](const Ahead::Command* a, const Ahead::Command* b) {
+    return a->partition == b->partition;
+  };
+  std::ranges::sort(expected_, {}, &Ahead::Command::partition);
+  for (const auto stage : kStages) {
+    for (const auto group : expected_ | std::views::chunk_by(same_partition)) {
+      const PartitionSet added = PartitionSet::of(group.front()->partition) - held.usable();
+      if (!held.try_add(added, HeldPartitions::Length::kBrief)) continue;
+      stage(group);
+      held.release(added);
+    }
+  }
 }
 
-void ReadAhead::prefetch(ArgumentReader& reader, std::span<const Task> tasks) {
-  std::array<Ahead::Command, resp::CommandBatch::kMaxCommands> commands;
-  const size_t count = std::min(tasks.size(), commands.size());
-  for (size_t i = 0; i < count; ++i) {
-    const auto args = reader.next(tasks[i]);
-    commands[i].spec = tasks[i].spec;
-    if (args.size() >= 2) expect(commands[i], args, tasks[i].slot, tasks[i].caller.db);
-  }
+void ReadAhead::prefetch(Ahead& ahead, Database db) {
+  expect(ahead, db);
   fetch_expected();
 }
 

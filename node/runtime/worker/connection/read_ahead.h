@@ -6,9 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "node/dataset/databases.h"
 #include "node/runtime/worker/connection/connection.h"
-#include "node/runtime/worker/core/worker_message.h"
+#include "node/runtime/worker/core/worker_state.h"
 
 namespace guccho::runtime {
 
@@ -18,18 +17,12 @@ class ReadAhead {
   // next one is read. No more have their turn at once, so that replies leave soon and turns stay short.
   static constexpr size_t kGathered = 16;
 
-  ReadAhead(const dataset::Databases& databases, uint16_t worker, uint16_t workers)
-      : databases_(databases), worker_(worker), workers_(workers) {}
+  explicit ReadAhead(WorkerState& worker) : worker_(worker) {}
 
   // Before the commands are dispatched: fetches the memory that they will need, and notes their first arguments.
   void prefetch(Ahead& ahead, Database db);
-  void prefetch(ArgumentReader& reader, std::span<const Task> tasks);
 
-  // Returns null for another worker's slot, and in a nested turn, in which a script may be using the keyspace.
-  store::Keyspace* own_keyspace(Slot slot, Database db) const {
-    return gathering_ && slot.value % workers_ == worker_ ? databases_.find(db) : nullptr;
-  }
-
+  bool is_gathering() const { return gathering_; }
   void set_gathering(bool gathering) { gathering_ = gathering; }
   // While gathering: puts the connection's commands off until the input of others is read too. False: dispatch them
   // now.
@@ -39,6 +32,7 @@ class ReadAhead {
   // For a nested turn, which may read into the buffers that are noted here. Returns whether gathering was on.
   bool interrupt() {
     expected_.clear();
+    partitions_ = {};
     return std::exchange(gathering_, false);
   }
 
@@ -51,15 +45,14 @@ class ReadAhead {
   void expect(Ahead& ahead, Database db);
   void expect(Ahead::Command& command, std::span<const std::string_view> args, Slot slot, Database db);
   void fetch_expected();
+  void fetch_briefly();
 
-  const dataset::Databases& databases_;
-  const uint16_t worker_;
-  const uint16_t workers_;
+  WorkerState& worker_;
   bool gathering_ = false;
   size_t gathered_count_ = 0;
   size_t gathered_run_ = 0;  // how many of these have had their turn
   std::vector<Ahead::Command*> expected_;
-  std::vector<Ahead::Command*> displaced_;
+  PartitionSet partitions_;  // of these
   std::array<Gathered, kGathered> gathered_;
 };
 

@@ -1,5 +1,5 @@
 // The order of a connection's replies: what leaves is in the order of the commands, though some are answered by other
-// workers, or later. A reply that is to come has a place; replies that are made here meanwhile wait behind the places
+// nodes, or later. A reply that is to come has a place; replies that are made here meanwhile wait behind the places
 // before them, side by side in one buffer.
 //
 // Replies that come out of order share one buffer. Only those that do not fit there are allocated.

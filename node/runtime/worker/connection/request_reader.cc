@@ -103,11 +103,16 @@ bool RequestReader::look_ahead(Ahead& ahead) {
   return true;
 }
 
+bool RequestReader::is_interrupted() const {
+  return processing_ && !is_in_nested_turn_ && c_.home().is_nested();
+}
+
 void RequestReader::process() {
   if (processing_) return;
   if (c_.awaits_moving && !query_.empty()) [[unlikely]]
     send_moving(c_);
   processing_ = true;
+  is_in_nested_turn_ = c_.home().is_nested();
   c_.routed.sends_batches = !c_.has_outstanding();
   if (Ahead* const found_before = std::exchange(ahead_, nullptr); found_before != nullptr) {
     dispatch_all(*found_before);
@@ -117,7 +122,7 @@ void RequestReader::process() {
   }
   processing_ = false;
   room_.release_if_answered();
-  c_.uses().handler.commands_ended();
+  c_.push_late_messages();
   c_.uses().connections.schedule(c_);
 }
 

@@ -39,6 +39,8 @@ class RequestReader {
   }
   // A command of this connection runs: its buffers must be left alone.
   bool processing() const { return processing_; }
+  // That command is a script, and this is a turn within its turn.
+  bool is_interrupted() const;
   // Dispatches what has been read, as far as it may.
   void process();
   // Parses the head of what has been read for a process() later in this turn. False: there is nothing to parse, or
@@ -85,6 +87,7 @@ class RequestReader {
   resp::CommandParser parser_;
   Ahead* ahead_ = nullptr;  // what look_ahead() found, until the next look at the buffer
   bool processing_ = false;
+  bool is_in_nested_turn_ = false;  // the commands that run now
   bool sends_long_values_ = false;  // by its last request
   bool tries_direct_read_ = false;  // likewise
   bool awaits_value_ = false;       // see wake_at()

@@ -76,7 +76,8 @@ resp::ParseStatus RequestRoom::skip_request(const resp::ParserLimits& limits) {
 
 // A large request keeps its room until its copies are made. The buffer of one is given back at once.
 void RequestRoom::end_large_request() {
-  if (admitted_ != 0 || c_.held() == Hold::kPaused || c_.held() == Hold::kExclusive) return;
+  const Hold hold = c_.held();
+  if (admitted_ != 0 || hold == Hold::kPaused || hold == Hold::kExclusive || hold == Hold::kPartition) return;
   query_.fit();
   parser_.shrink();
   if (c_.has_outstanding()) return;

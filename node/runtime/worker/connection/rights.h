@@ -7,7 +7,7 @@
 
 #include "node/acl/log.h"
 #include "node/runtime/worker/connection/connection.h"
-#include "node/runtime/worker/core/worker_message.h"
+#include "node/runtime/worker/core/exec_job.h"
 
 namespace guccho::runtime {
 

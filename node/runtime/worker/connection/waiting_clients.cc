@@ -39,11 +39,8 @@ void WaitingClients::forward_later(uint64_t client_id, std::string request) {
 
 void WaitingClients::count_blocked() {
   // As in redis-server, a client that waits for the end of a pause counts too.
-  worker_.stats().blocked_clients.set(deferred_ + paused_clients() + worker_.blocked().size() +
-                                      uses_.router->blocked_count());
+  worker_.stats().blocked_clients.set(deferred_ + paused_clients() + uses_.router->blocked_count());
   worker_.stats().forwarded_blocked_clients.set(uses_.router->forwarded_blocked_count());
-  worker_.stats().blocking_keys.set(worker_.blocked().keys());
-  worker_.stats().blocking_keys_when_gone.set(worker_.blocked().keys_when_gone());
 }
 
 void WaitingClients::set_deferred(size_t count) {

@@ -1,4 +1,4 @@
-// The connections whose next command waits for a pause or a lock, and the count of all clients that wait.
+// The connections whose next command waits for a pause or a lock, and the count of the clients that wait for no key.
 #pragma once
 
 #include <string>

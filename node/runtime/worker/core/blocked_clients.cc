@@ -6,7 +6,6 @@
 namespace guccho::runtime {
 
 BlockedClients::Ticket BlockedClients::add(BlockedCommand command) {
-  if (ended_.contains(command.place.client)) return 0;
   if (const auto old = of_client(command.place.client)) remove(*old);
   // A key named twice is waited for once.
   std::sort(command.keys.begin(), command.keys.end());
@@ -51,16 +50,6 @@ BlockedCommand BlockedClients::remove(Ticket ticket) {
   clients_.erase(command.place.client);
   if (command.is_stand_in || command.caller.peeks) --uncounted_;
   return command;
-}
-
-void BlockedClients::end(uint64_t client) {
-  forget(client);
-  ended_.insert(client);
-}
-
-void BlockedClients::forget(uint64_t client) {
-  if (const auto ticket = of_client(client)) remove(*ticket);
-  ended_.erase(client);
 }
 
 void BlockedClients::set_user(uint64_t client, std::shared_ptr<const acl::User> user) {

@@ -1,4 +1,4 @@
-// The commands that wait on one worker for a change of a key (BLPOP and its kin): who waits for which keys, in which
+// The commands that wait in one partition for a change of a key (BLPOP and its kin): who waits for which keys, in which
 // order, until when, and which of their keys have changed since. Who runs them again is the worker's business.
 //
 // Costs: adding and removing are O(log n) a key. A change of a key costs one look-up while anybody waits, and nothing
@@ -14,13 +14,14 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
-#include <unordered_set>
 #include <utility>
 #include <vector>
 
 #include "node/commands/command.h"
 #include "node/commands/context.h"
 #include "node/commands/session.h"
+#include "node/runtime/worker/core/partition_set.h"
+#include "node/runtime/worker/core/wait_state.h"
 #include "node/slots/slots.h"
 #include "node/store/name_hash.h"
 
@@ -48,9 +49,10 @@ struct BlockedCommand {
   bool null_array = true;
   bool when_gone = false;
   bool polls = false;
-  // Its keys are of several workers. It waits at its connection's worker, and a stand-in without arguments and deadline
-  // waits at each of the others.
-  bool needs_section = false;
+  // The command waits in the partition of `slot`. A stand-in without arguments and deadline waits in each other
+  // partition of its keys.
+  PartitionSet partitions = {};
+  std::shared_ptr<WaitState> state = {};
   bool is_stand_in = false;
   uint64_t since = 0;     // nanoseconds of the monotonic clock; of a peek, when its client began to wait
   uint64_t deadline = 0;  // likewise; 0: for ever
@@ -68,18 +70,13 @@ class BlockedClients {
   // Of these, keys whose end also interests somebody.
   size_t keys_when_gone() const { return keys_when_gone_; }
 
-  // A client waits at most once: a second command of the same client takes the place of the first. 0: the client's end
-  // is known, and it does not wait.
+  // A client waits at most once: a second command of the same client takes the place of the first.
   Ticket add(BlockedCommand command);
   // Null when it does not wait any more. Valid until it is removed.
   const BlockedCommand* find(Ticket ticket) const;
   std::optional<Ticket> of_client(uint64_t client) const;
   // Takes it out, off all its keys. The ticket must be in.
   BlockedCommand remove(Ticket ticket);
-  // The client's connection ends: it waits no more, nor will a command of its that is still on its way here.
-  void end(uint64_t client);
-  // ... and no command of it will come any more. Also without end() before.
-  void forget(uint64_t client);
   // The rules of the client's user have changed, while it waits or not; null: it may do everything.
   void set_user(uint64_t client, std::shared_ptr<const acl::User> user);
 
@@ -117,7 +114,6 @@ class BlockedClients {
   size_t keys_when_gone_ = 0;
   std::map<Ticket, BlockedCommand> waiting_;
   std::unordered_map<uint64_t, Ticket> clients_;
-  std::unordered_set<uint64_t> ended_;
   std::unordered_map<std::string, Key, store::NameHash, std::equal_to<>> keys_;
   std::set<std::pair<uint64_t, Ticket>> deadlines_;
   std::set<Ticket> polling_;

@@ -1,11 +1,12 @@
 // A queued transaction as the bytes that another node is sent, and back.
+#include "node/runtime/worker/core/exec_job.h"
+
 #include <algorithm>
 #include <limits>
 
 #include "node/resp/parser.h"
 #include "node/resp/writer.h"
 #include "node/runtime/worker/core/exec_plan.h"
-#include "node/runtime/worker/core/worker_message.h"
 
 namespace guccho::runtime {
 

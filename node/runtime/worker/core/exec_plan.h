@@ -20,8 +20,8 @@ inline bool has_effect(uint32_t command_flags) {
 inline constexpr std::string_view kReadonlyError = "READONLY You can't write against a read only replica.";
 
 struct ExecPlan {
-  Target target;           // several_workers counts the watched keys and the connection too
-  uint16_t worker = 0;     // that runs it
+  Target target;
+  PartitionSet partitions = {};  // that it needs
   bool session = false;    // it has commands about the connection
   bool exclusive = false;  // it has node-wide commands
   bool forward = false;    // the router takes it

@@ -25,6 +25,7 @@ class LogBatch {
   void end_unit();
   // Forgets what the open unit has so far.
   void empty_unit();
+  bool is_in_unit() const { return depth_ != 0; }
 
   // The replies to forwarded writes that are finished. They go into the log in front of the writes.
   outcomes::Entries& outcomes() { return outcomes_; }

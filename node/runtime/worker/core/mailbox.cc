@@ -1,7 +1,8 @@
-// The queues between workers, and the batches that circle in them.
+// The inboxes of the workers.
 #include "node/runtime/worker/core/mailbox.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace guccho::runtime {
@@ -16,125 +17,97 @@ void promise_room_for_copy(ReplyBatch& replies) {
   replies.copy.promise(copied, UINT64_MAX);
 }
 
+void move_to_end(PublishedMessages& from, PublishedMessages& to) {
+  if (to.empty()) return to.swap(from);
+  std::ranges::move(from, std::back_inserter(to));
+  from.clear();
+}
+
 }  // namespace
 
-void Mailbox::post(std::function<void()> work) {
+void Mailbox::post(std::function<void()> work, Order order) {
   {
-    const std::lock_guard lock(posted_mutex_);
-    posted_.push_back(std::move(work));
+    const std::lock_guard lock(mutex_);
+    posted_.push_back({std::move(work), order});
+    has_posted_.store(true, std::memory_order_release);
   }
-  has_posted_.store(true, std::memory_order_release);
   wake();
 }
 
-bool Mailbox::has_input() const {
-  return has_posted_.load(std::memory_order_acquire) || !published_.is_empty() ||
-         !std::ranges::all_of(inbox_, &ChainQueue<WorkerMessage>::empty);
-}
-
-void Mailbox::run_posted() {
-  if (!has_posted_.load(std::memory_order_relaxed) || !has_posted_.exchange(false, std::memory_order_acq_rel)) return;
-  std::vector<std::function<void()>> posted;
+void Mailbox::post(std::shared_ptr<const PublishedMessage> message) {
   {
-    const std::lock_guard lock(posted_mutex_);
-    posted.swap(posted_);
+    const std::lock_guard lock(mutex_);
+    published_.push_back(std::move(message));
+    has_mail_.store(true);
   }
-  for (const auto& work : posted) work();
+  wake();
 }
 
-bool Mailbox::receive(uint16_t from, WorkerMessage& message) {
-  const WorkerMessage* next = inbox_[from].front();
-  if (next == nullptr) return false;
-  if (next->turn != 0 && next->turn > all_[from]->flushed_turn_.load(std::memory_order_acquire)) return false;
-  inbox_[from].pop(message);
-  spare_tasks_.give(std::move(message.read_tasks));
-  spare_replies_.give(std::move(message.read_replies));
-  return true;
-}
+// ---- receiving ----
 
-TaskBatch& Mailbox::tasks_to(uint16_t worker, uint64_t routes_version) {
-  std::unique_ptr<TaskBatch>& tasks = outgoing_[worker].tasks;
-  if (!tasks) {
-    tasks = spare_tasks_.take();
-    tasks->routes_version = routes_version;
+void Mailbox::run_posted(Order order) {
+  if (!has_posted_.load(std::memory_order_acquire)) return;
+  std::vector<Posted> due;
+  {
+    const std::lock_guard lock(mutex_);
+    for (Posted& posted : std::exchange(posted_, {})) {
+      (order == Order::kAfterScript || posted.order == order ? due : posted_).push_back(std::move(posted));
+    }
+    has_posted_.store(!posted_.empty(), std::memory_order_relaxed);
   }
-  return *tasks;
+  for (const Posted& posted : due) posted.work();
 }
 
-ReplyBatch& Mailbox::replies_to(uint16_t worker) {
-  std::unique_ptr<ReplyBatch>& replies = outgoing_[worker].replies;
-  if (!replies) replies = spare_replies_.take();
-  return *replies;
+std::vector<WorkerMessage> Mailbox::receive(PublishedMessages& published) {
+  const std::lock_guard lock(mutex_);
+  move_to_end(published_, published);
+  has_mail_.store(false);
+  return std::exchange(inbox_, {});
+}
+
+void Mailbox::receive_published(PublishedMessages& published) {
+  if (!has_mail()) return;
+  const std::lock_guard lock(mutex_);
+  move_to_end(published_, published);
+  has_mail_.store(!inbox_.empty());
+}
+
+// ---- sending ----
+
+WorkerMessage& Mailbox::to(uint16_t worker) {
+  if (outgoing_[worker].empty() && !std::ranges::contains(receivers_, worker)) receivers_.push_back(worker);
+  return outgoing_[worker];
 }
 
 bool Mailbox::has_news() const {
-  return std::ranges::any_of(outgoing_, &WorkerMessage::has_news);
+  return std::ranges::any_of(receivers_, [this](uint16_t worker) { return outgoing_[worker].has_news(); });
 }
 
-void Mailbox::flush(const Mailbox* running) {
-  const bool news = has_news();
-  const uint64_t turn = flushed_turn_.load(std::memory_order_relaxed) + 1;
-  const auto count = static_cast<uint16_t>(outgoing_.size());
-  for (uint16_t to = 0; to < count; ++to) {
-    WorkerMessage& message = outgoing_[to];
-    if (!message.published.empty())
-      all_[to]->published_.add(std::exchange(message.published, {}), &flushed_turn_, turn);
-    if (message.empty()) continue;
-    if (news) message.turn = turn;
+// The mutexes are taken in the order of the workers.
+void Mailbox::send_all() {
+  std::ranges::sort(receivers_);
+  for (const uint16_t worker : receivers_) all_[worker]->mutex_.lock();
+  for (const uint16_t worker : receivers_) {
+    Mailbox& receiver = *all_[worker];
+    WorkerMessage& message = outgoing_[worker];
+    move_to_end(message.published, receiver.published_);
     if (message.replies) promise_room_for_copy(*message.replies);
-    queue_to(to).push(std::exchange(message, {}));
+    if (!message.empty()) receiver.inbox_.push_back(std::exchange(message, {}));
+    receiver.has_mail_.store(true);
+  }
+  for (const uint16_t worker : receivers_) {
+    all_[worker]->mutex_.unlock();
+    if (worker == index_) continue;
     stats_.handover_batches.add();
-    if (!news && all_[to] != running) all_[to]->wake();
+    if (!std::ranges::contains(to_wake_, worker)) to_wake_.push_back(worker);
   }
-  if (!news) return;
-  flushed_turn_.store(turn, std::memory_order_release);
-  for (uint16_t to = 0; to < count; ++to) {
-    if (!queue_to(to).empty() || !all_[to]->published_.is_empty()) all_[to]->wake();
-  }
+  receivers_.clear();
 }
 
-std::vector<WorkerMessage> Mailbox::put_aside() {
-  std::vector<WorkerMessage> aside(outgoing_.size());
-  aside.swap(outgoing_);
-  for (size_t to = 0; to < aside.size(); ++to) {
-    std::swap(aside[to], outgoing_[to]);
-    aside[to].replies.swap(outgoing_[to].replies);
-    if (!aside[to].replies) continue;
-    // The bytes stay where they are, and belong to no client any more.
-    std::string_view bytes = aside[to].replies->bytes.view();
-    for (ReplyBatch::Header& h : aside[to].replies->headers) {
-      if (h.client_id != 0) {
-        ReplyBatch& leaving = replies_to(static_cast<uint16_t>(to));
-        leaving.bytes.append(bytes.substr(0, h.bytes));
-        leaving.headers.push_back(h);
-        h.client_id = 0;
-        h.kind = ReplyBatch::Kind::kReply;
-      }
-      bytes.remove_prefix(h.bytes);
-    }
-  }
-  return aside;
-}
-
-void Mailbox::free_spares() {
-  spare_tasks_.clear();
-  spare_replies_.clear();
-  for (size_t to = 0; to < outgoing_.size(); ++to) {
-    outgoing_[to].read_tasks.reset();
-    outgoing_[to].read_replies.reset();
-    queue_to(static_cast<uint16_t>(to)).free_spares();
-  }
-}
-
-size_t Mailbox::bytes() const {
-  size_t bytes = spare_tasks_.memory() + spare_replies_.memory();
-  for (size_t to = 0; to < outgoing_.size(); ++to) {
-    const WorkerMessage& message = outgoing_[to];
-    bytes += queue_to(static_cast<uint16_t>(to)).bytes();
-    if (message.read_tasks) bytes += message.read_tasks->memory();
-    if (message.read_replies) bytes += message.read_replies->memory();
-  }
-  return bytes;
+void Mailbox::flush() {
+  send();
+  for (const uint16_t worker : to_wake_) all_[worker]->wake();
+  to_wake_.clear();
 }
 
 }  // namespace guccho::runtime

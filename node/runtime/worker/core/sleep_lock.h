@@ -3,7 +3,6 @@
 #pragma once
 
 #include <mutex>
-#include <utility>
 
 namespace guccho::runtime {
 
@@ -20,14 +19,10 @@ class SleepLock {
     if (lock && !asleep_) lock.unlock();
     return lock;
   }
-  // A command has left work for the worker's own turn, so a borrower must wake it.
-  void note_work() { has_work_ = true; }
-  bool take_work() { return std::exchange(has_work_, false); }
 
  private:
   alignas(64) std::mutex mutex_;
   bool asleep_ = false;
-  bool has_work_ = false;
 };
 
 }  // namespace guccho::runtime

@@ -8,6 +8,7 @@ namespace guccho::runtime {
 void KeySurvey::add_key(std::string_view key) {
   const Slot slot = key_slot(key);
   all_served_ = all_served_ && routes_.served.contains(slot);
+  partitions_ |= PartitionSet::of(workers_ == 1 ? 0 : slot.value % workers_);
   if (!query_.slot) {
     query_.slot = slot;
     first_key_ = key;
@@ -17,7 +18,6 @@ void KeySurvey::add_key(std::string_view key) {
   if (slot == *query_.slot) return;
   query_.crosses_slots = true;
   if (!of_other_slot_) of_other_slot_ = key;
-  several_workers_ = several_workers_ || (workers_ > 1 && slot.value % workers_ != query_.slot->value % workers_);
   if (all_served_ || of_other_primary_) return;
   const auto& owner = routes_.view->slots->owner;
   if (owner[slot.value] == cluster::kNoNode) {
@@ -36,7 +36,10 @@ void KeySurvey::add_command(const commands::CommandSpec& spec, std::span<const s
   query_.shard_channel = channel && (!query_.slot || query_.shard_channel);
   query_.asking = spec.has(commands::kAsking) && (!query_.slot || query_.asking);
   if (spec.one_key) return add_key(args[1]);
-  if (!commands::find_keys(spec, args, positions)) return;
+  const bool has_keys = commands::find_keys(spec, args, positions);
+  // Its handler gets the keyspace of slot 0.
+  if ((!has_keys || positions.empty()) && !commands::is_script_call(spec)) partitions_ |= PartitionSet::of(0);
+  if (!has_keys) return;
   query_.migrate_command = !query_.slot && spec.has(commands::kSendsKeysAway);
   for (const commands::KeyPosition& k : positions) {
     if (!of_other_primary_) add_key(args[k.index]);
@@ -54,6 +57,7 @@ void KeySurvey::add_watched(std::string_view key) {
 void KeySurvey::add_all_slots(bool may_span) {
   needs_one_primary_ |= !may_span;
   all_slots_ = true;
+  partitions_ = PartitionSet::all(workers_);
   all_served_ = all_served_ && routes_.serves_all;
 }
 
@@ -71,12 +75,11 @@ Target KeySurvey::target(bool writes) const {
   if (!query.slot && all_slots_) query.slot = Slot();
   const bool goes_home = !query.slot && any_slot_;
   if (goes_home) query.slot = routes_.home_slot;
-  Target target{.slot = query.slot};
+  Target target{.slot = query.slot, .partitions = partitions_};
   if (!query.slot) return target;
   const bool spreads = caller_.any_keys && !query.migrate_command && (query.crosses_slots || all_slots_);
   if (spreads) {
     target.reach = all_slots_ ? commands::Reach::kAll : commands::Reach::kKeys;
-    target.several_workers = several_workers_ || (all_slots_ && workers_ > 1);
     target.refusal = Refusal::other(why_nowhere_whole(*query.slot));
     target.nowhere_whole = static_cast<bool>(target.refusal);
     target.spans_primaries =

@@ -9,6 +9,7 @@
 #include "node/commands/session.h"
 #include "node/routing/route_table.h"
 #include "node/routing/routing.h"
+#include "node/runtime/worker/core/partition_set.h"
 #include "node/runtime/worker/core/refusal.h"
 
 namespace guccho::runtime {
@@ -18,8 +19,8 @@ using routing::RouteTable;
 struct Target {
   std::optional<Slot> slot;  // of the first key; nothing: it has none
   commands::Reach reach = commands::Reach::kSlot;
-  bool several_workers = false;
-  bool route_at_owner = false;   // a slot is moving: its worker must look whether the keys are there
+  PartitionSet partitions = {};  // of its keys; Locator::partitions_of() has all that a command needs
+  bool route_at_owner = false;   // a slot is moving, so it matters whether the keys are there
   bool elsewhere = false;        // not served here (now)
   bool nowhere_whole = false;    // the caller may name any keys, but no node takes all of these
   bool spans_primaries = false;  // ... only since they lie on several primaries
@@ -37,6 +38,11 @@ inline bool is_script_without_keys(const commands::CommandSpec& spec, std::span<
 // KEYS, SCAN, DBSIZE or RANDOMKEY.
 inline bool reads_all_keys(const commands::CommandSpec& spec) {
   return spec.scope == commands::Scope::kAllShards && spec.has(commands::kReadonly);
+}
+
+// The other workers must be parked while it runs. A command that only reads all keys needs just their partitions.
+inline bool needs_section(const commands::CommandSpec& spec) {
+  return spec.where == commands::Where::kExclusive && !reads_all_keys(spec);
 }
 
 // FLUSHDB or FLUSHALL.
@@ -81,7 +87,7 @@ class KeySurvey {
   std::optional<std::string_view> of_other_slot_;  // watched keys do not count here
   std::optional<std::string_view> of_other_primary_;
   std::optional<Slot> unowned_;
-  bool several_workers_ = false;
+  PartitionSet partitions_;
   bool all_served_ = true;
   bool all_slots_ = false;
   bool needs_one_primary_ = false;

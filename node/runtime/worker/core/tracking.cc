@@ -7,7 +7,7 @@
 
 namespace guccho::runtime {
 
-// Each worker has two tables, its own and its router's. So all tables together take a 16th of the limit at most.
+// Each worker has two tables, its partition's and its router's. So all tables together take a 16th of the limit at most.
 bool TrackingTable::is_too_large(size_t workers) const {
   constexpr size_t kShares = 32;
   constexpr size_t kBytesPerKey = 128;                    // the map's node and bucket, and the place in order_
@@ -60,10 +60,7 @@ void TrackingTable::erase(Map::iterator it) {
 }
 
 void TrackingState::count() {
-  wanted = !table.empty() || !prefixes.empty();
   client_count.set(clients.size());
-  key_count.set(table.size());
-  item_count.set(table.items());
   prefix_count.set(prefixes.size());
 }
 

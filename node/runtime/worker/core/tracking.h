@@ -1,5 +1,5 @@
-// Client-side caching on one worker: which clients have read which of its keys, which prefixes are asked for, and which
-// of its own connections are told. Sending the invalidations is the worker's business.
+// Client-side caching: which clients have read which keys of a partition, which prefixes are asked for, and which
+// connections of a worker are told. Sending the invalidations is the worker's business.
 #pragma once
 
 #include <cstdint>
@@ -58,11 +58,10 @@ class TrackingTable {
   Rng random_{1};
 };
 
+// Of one worker.
 struct TrackingState {
-  TrackingTable table;
   // The same on every worker: how many connections of which worker ask for a prefix.
   std::map<std::string, std::vector<uint32_t>, std::less<>> prefixes;
-  bool wanted = false;  // a key that changes is of interest: table or prefixes are not empty
 
   std::unordered_set<Connection*> clients;  // own connections with caching on
 
@@ -75,8 +74,6 @@ struct TrackingState {
 
   // For INFO.
   metrics::Counter client_count;
-  metrics::Counter key_count;
-  metrics::Counter item_count;
   metrics::Counter prefix_count;
   metrics::Counter remote_key_count;  // of the router's table
   metrics::Counter remote_item_count;

@@ -1,4 +1,4 @@
-// WATCH: which keys of one worker are observed by whom. Breaking is one store to the watcher's shared flag, so a
+// WATCH: which keys of one partition are observed by whom. Breaking is one store to the watcher's shared flag, so a
 // watcher may live on any worker.
 #pragma once
 

@@ -14,8 +14,8 @@ WorkerState::WorkerState(NodeState& node, uint16_t index, uint16_t count, size_t
       clock_{.now = wall_now()},
       poller_(events_per_turn),
       stats_(commands::command_id_count()),
-      databases_(index, count, node.config()->database_count()) {
-  databases_.set_gate(node.replica_gate);
+      partition_(index, count, node.config()->database_count()) {
+  partition_.databases.set_gate(node.replica_gate);
   poller_.add(mailbox_.fd(), EPOLLIN | EPOLLET, mailbox_.handler());
 }
 
@@ -43,9 +43,17 @@ int64_t WorkerState::append_log_batch() {
 }
 
 void WorkerState::append_finished_units() {
-  if (log_batch_.finished().empty() && log_batch_.outcomes().empty()) return;
-  append_log_batch();
-  node_.host.log_grew();
+  const bool has_units = !log_batch_.finished().empty() || !log_batch_.outcomes().empty();
+  if (has_units) append_log_batch();
+  if (std::exchange(has_log_grown_, false) || has_units) node_.host.log_grew();
+}
+
+void WorkerState::publish_units() {
+  if (!log_batch_.empty()) {
+    append_log_batch();
+    has_log_grown_ = true;
+  }
+  mailbox_.send();
 }
 
 }  // namespace guccho::runtime

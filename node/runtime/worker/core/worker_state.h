@@ -1,21 +1,18 @@
-// The data of one worker, which each of its parts may use: keys, routes, clocks, statistics, the log's batch, and
-// messages.
+// The data of one worker, which each of its parts may use: its partitions, routes, clocks, statistics, the log's batch,
+// and messages.
 #pragma once
 
 #include <memory>
 
-#include "node/dataset/databases.h"
 #include "node/metrics/worker_stats.h"
-#include "node/migration/leaving_keys.h"
 #include "node/net/poller.h"
-#include "node/runtime/worker/core/blocked_clients.h"
+#include "node/runtime/worker/core/held_partitions.h"
 #include "node/runtime/worker/core/log_batch.h"
 #include "node/runtime/worker/core/mailbox.h"
 #include "node/runtime/worker/core/per_worker.h"
 #include "node/runtime/worker/core/sleep_lock.h"
 #include "node/runtime/worker/core/target.h"
 #include "node/runtime/worker/core/tracking.h"
-#include "node/runtime/worker/core/watch_table.h"
 #include "node/runtime/worker/node_state.h"
 
 namespace guccho::runtime {
@@ -34,6 +31,14 @@ struct RunningCommand {
   bool replicates = true;          // a script may switch that off
   Tentative* tentative = nullptr;  // takes the effects of its writes
   bool is_handed_back = false;     // its trial was undone, and it has no reply: the caller gives it to the router
+  bool must_repeat = false;        // likewise, but the caller dispatches it again, and it then takes all partitions
+};
+
+// A turn within the turn of a script (nested_turn.h).
+struct Nesting {
+  bool is_on = false;
+  bool only_answers = false;           // the script may use any data, so no command may
+  scripting::BusyScriptPtr busy = {};  // null until the script has run for busy-reply-threshold
 };
 
 class WorkerState : public PerWorker<WorkerState> {
@@ -48,7 +53,18 @@ class WorkerState : public PerWorker<WorkerState> {
   metrics::WorkerStats& stats() { return stats_; }
   uint64_t last_turn_nanos() const { return last_turn_.load(std::memory_order_relaxed); }
   void wake() { mailbox_.wake(); }
-  void post(std::function<void()> work) { mailbox_.post(std::move(work)); }
+  void post(std::function<void()> work, Mailbox::Order order = Mailbox::Order::kAfterScript) {
+    mailbox_.post(std::move(work), order);
+  }
+  // The partition that this worker keeps, and that of a slot. Without their locks, only their counters may be read.
+  Partition& partition() { return partition_; }
+  dataset::Databases& databases() { return partition_.databases; }
+  uint16_t partition_index(Slot slot) const { return count_ == 1 ? 0 : slot.value % count_; }
+  Partition& partition_of(Slot slot) { return count_ == 1 ? partition_ : held_.at(slot.value % count_); }
+  void ask_for_upkeep() {
+    partition_.needs_keeper.store(true);
+    wake();
+  }
 
   // ---- this worker's thread, a borrower of its sleep lock, or anybody inside the exclusive section ----
   UnixMillis now() const { return clock_.now; }
@@ -59,10 +75,8 @@ class WorkerState : public PerWorker<WorkerState> {
   const cluster::View& view() const { return *routes_->view; }
   // With linearizable-reads: a hand-over has made the log final, so reads wait as writes do.
   bool cannot_probe() const { return config_->linearizable_reads && node_.pauses.is_for_failover(); }
-  // The worker whose data a command of this slot touches. Inside the section that may be another one.
-  WorkerState& data_owner(Slot slot) {
-    return node_.exclusive.inside() ? at_worker(node_.workers.owner_of(slot)) : *this;
-  }
+  HeldPartitions& held() { return held_; }
+  bool holds_own_partition() const { return held_.has(PartitionSet::of(index_)); }
   // An event of LATENCY, when it took latency-monitor-threshold or more.
   void note_if_slow(std::string_view event, uint64_t nanos);
   // The loop is alive, although its turn has not ended.
@@ -72,25 +86,21 @@ class WorkerState : public PerWorker<WorkerState> {
   // The last message that the running command has published for a client of the router port, whose reply waits for it.
   void note_bus_ticket(pubsub::Ticket ticket) { bus_ticket_ = ticket; }
   pubsub::Ticket take_bus_ticket() { return std::exchange(bus_ticket_, 0); }
-  // Not null during a turn within the turn of that script, whichever worker runs it (nested_turn.h).
-  const scripting::BusyScriptPtr& serving_busy() const { return serving_busy_; }
-  void set_serving_busy(scripting::BusyScriptPtr script) { serving_busy_ = std::move(script); }
-  bool serves_busy() const { return serving_busy_ != nullptr; }
+  Nesting& nesting() { return nesting_; }
+  bool is_nested() const { return nesting_.is_on; }
+  bool only_answers() const { return nesting_.only_answers; }
 
   // Appends the writes collected so far to the log, but for those of the script or transaction that runs. Returns the
   // log's position after them.
   int64_t append_log_batch();
   // ... and tells the log's readers.
   void append_finished_units();
+  // Appends them, and sends the messages. Nobody is woken before the end of the turn.
+  void publish_units();
 
-  dataset::Databases& databases() { return databases_; }
-  migration::LeavingKeys& leaving() { return leaving_; }
   net::Poller& poller() { return poller_; }
   LogBatch& log_batch() { return log_batch_; }
   Mailbox& mailbox() { return mailbox_; }
-  // The clients that wait for this worker's keys, watch them, or cache them.
-  BlockedClients& blocked() { return blocked_; }
-  WatchTable& watches() { return watches_; }
   TrackingState& tracking() { return tracking_; }
 
  protected:
@@ -103,17 +113,16 @@ class WorkerState : public PerWorker<WorkerState> {
   TurnClock clock_;
   RunningCommand running_;
   pubsub::Ticket bus_ticket_ = 0;
-  scripting::BusyScriptPtr serving_busy_;
+  Nesting nesting_;
   std::atomic<uint64_t> last_turn_{0};
   net::Poller poller_;
   metrics::WorkerStats stats_;
-  dataset::Databases databases_;
-  migration::LeavingKeys leaving_;
+  Partition partition_;
+  HeldPartitions held_{*this, node_.partition_locks, clock_.command_start, count_};
   LogBatch log_batch_;
+  bool has_log_grown_ = false;  // and its readers do not know yet
   Mailbox mailbox_{index_, count_, stats_};
   SleepLock sleep_lock_;
-  BlockedClients blocked_;
-  WatchTable watches_;
   TrackingState tracking_;
 };
 

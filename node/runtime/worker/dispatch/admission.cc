@@ -111,7 +111,7 @@ struct Port : Check {
   }
 };
 
-// At the write line, a connection has one command under way whose memory no worker can judge.
+// At the write line, a connection has one command under way whose memory nobody can judge.
 struct WriteLine : Check {
   bool applies(const Connection& /*c*/, const CommandSpec& /*spec*/, Slot /*slot*/) const {
     return memory_pressure() >= Pressure::kHold;
@@ -152,22 +152,57 @@ struct Pause : Check {
 struct HeldSlots : Check {
   static constexpr bool kAlwaysRuns = true;
   bool applies(const Connection& /*c*/, const CommandSpec& /*spec*/, Slot /*slot*/) const { return false; }
+  // A script may use keys that it does not declare.
+  bool may_touch_held(const CommandSpec& spec, std::span<const std::string_view> args) const {
+    const SlotHold& hold = node_.slot_hold;
+    const bool any_key = commands::is_script_call(spec) || (spec.keys.empty() && spec.has(commands::kWrite));
+    if (any_key && hold.is_at_source()) return true;
+    std::vector<std::string_view> keys;
+    uses_.locator.collect_keys(spec, args, keys);
+    return std::ranges::any_of(keys, [&hold](std::string_view key) { return hold.contains(key_slot(key)); });
+  }
   Admitted run(Connection& c, const Dispatch& d) const {
-    if (!node_.slot_hold.is_on() || !is_pausable(c) || c.transaction.part.takes_lock()) return Admitted::kPassed;
-    const auto queue = d.runs_queue ? std::span(c.transaction.queue) : std::span<commands::QueuedCommand>();
-    if (!uses_.held.waits_for_slots(caller_of(c), d.spec, d.args, queue, has_effect(d.flags))) return Admitted::kPassed;
+    const SlotHold& hold = node_.slot_hold;
+    if (!hold.is_on() || !is_pausable(c) || c.transaction.part.takes_lock()) return Admitted::kPassed;
+    // The target's own router sends commands to the source, which holds them. The move waits for a lock.
+    if (!hold.holds(worker_.now(), has_effect(d.flags)) || c.importing || (c.router && !hold.is_at_source()) ||
+        c.transaction.part.lock != 0) {
+      return Admitted::kPassed;
+    }
+    const auto touches = [this](const commands::QueuedCommand& q) { return may_touch_held(*q.spec, views_of(q)); };
+    if (!may_touch_held(d.spec, d.args) && !(d.runs_queue && std::ranges::any_of(c.transaction.queue, touches)))
+      return Admitted::kPassed;
     uses_.waiting.pause_client(c, d.spec.has(commands::kBlocking));
     return Admitted::kWaits;
   }
 };
 
-struct BusyScript : Check {
+// A script takes long. On its worker this is a nested turn, which runs only commands that leave the script's state
+// alone.
+struct LongScript : Check {
+  static bool is_script(const commands::QueuedCommand& q) { return commands::is_script_call(*q.spec); }
+  bool may_run_beside(const Connection& c, const Dispatch& d) const {
+    const CommandSpec& spec = d.spec;
+    if (worker_.only_answers() || commands::is_script_call(spec)) return false;
+    if (d.runs_queue) return std::ranges::none_of(c.transaction.queue, is_script);
+    if (d.queueing || d.about_transaction || spec.where == Where::kOwner) return true;
+    const bool is_about_clients = (spec.categories & commands::kCatConnection) != 0 || spec.has(commands::kPubsub);
+    return spec.where == Where::kHome && is_about_clients && !worker_.nesting().busy;
+  }
   bool applies(const Connection& /*c*/, const CommandSpec& /*spec*/, Slot /*slot*/) const {
-    return worker_.serves_busy();
+    return worker_.is_nested() || node_.busy_scripts.any();
   }
   Admitted run(Connection& c, const Dispatch& d) const {
-    if (!worker_.serves_busy() || d.spec.has(commands::kAllowBusy)) return Admitted::kPassed;
-    return refused(c, &d.spec, worker_.serving_busy()->refusal());
+    if (!applies(c, d.spec, Slot()) || d.spec.has(commands::kAllowBusy)) return Admitted::kPassed;
+    const auto stops_command = [&](const scripting::BusyScript& script) {
+      return PartitionSet(script.partitions) == worker_.held().all() ||
+             (script.stops_keyless && d.spec.keys.empty() && !d.queueing && !d.about_transaction);
+    };
+    if (const auto busy = node_.busy_scripts.find(stops_command)) return refused(c, &d.spec, busy->refusal());
+    if (!worker_.is_nested() || may_run_beside(c, d)) return Admitted::kPassed;
+    if (const auto& busy = worker_.nesting().busy) return refused(c, &d.spec, busy->refusal());
+    uses_.partitions.hold_for_script(c);
+    return Admitted::kWaits;
   }
 };
 
@@ -202,7 +237,7 @@ struct Intake : Check {
   }
 };
 
-// Fills in the plan: here, at which workers, or by the router.
+// Fills in the plan: here, or by the router.
 struct Way : Check {
   static constexpr bool kAlwaysRuns = true;
   // A router has ordered its clients' commands already, and a transfer's target serves nobody yet.
@@ -253,12 +288,9 @@ struct Way : Check {
       commands::Caller caller = caller_of(c);
       caller.in_exec = d.queueing;
       target = uses_.locator.find_target(caller, spec, d.args, d.first_slot);
-      if (!d.queueing && !target.refusal)
-        target.several_workers |= uses_.script_inspector.reaches_far(caller, target.reach, spec, d.args);
     }
-    const bool needs_others = target.several_workers || is_script_without_keys(spec, d.args);
     if (c.has_outstanding() && !d.queueing &&
-        (needs_others || would_overtake(c, CommandKind::of(spec, d.args), target.only_slot()) ||
+        (is_script_without_keys(spec, d.args) || would_overtake(c, CommandKind::of(spec, d.args), target.only_slot()) ||
          would_publish_early(c, d))) {
       return wait_for_outstanding();
     }
@@ -287,10 +319,51 @@ struct Way : Check {
   }
 };
 
+// Takes the partitions of a command that runs here. The later checks may use their data.
+struct Partitions : Check {
+  static constexpr bool kAlwaysRuns = true;
+  bool applies(const Connection& /*c*/, const CommandSpec& /*spec*/, Slot /*slot*/) const { return false; }
+  PartitionSet needed_by(const Connection& c, const Dispatch& d) const {
+    if (d.queueing || d.plan.forward || d.plan.exclusive || needs_section(d.spec)) return {};
+    if (d.runs_queue) return d.plan.partitions;
+    if (commands::is_script_call(d.spec) && uses_.script_inspector.needs_all_partitions(caller_of(c), d.spec, d.args))
+      return worker_.held().all();
+    return uses_.locator.partitions_of(d.spec, d.plan.target);
+  }
+  Admitted run(Connection& c, const Dispatch& d) const {
+    const scripting::BusyScriptPtr& beside = worker_.nesting().busy;
+    // The router does no work in a nested turn.
+    if (d.plan.forward && !d.queueing && worker_.is_nested() && !d.spec.has(commands::kAllowBusy)) {
+      if (beside) return refused(c, &d.spec, beside->refusal());
+      uses_.partitions.hold_for_script(c);
+      return Admitted::kWaits;
+    }
+    const PartitionSet needed = needed_by(c, d);
+    PartitionGate& gate = uses_.partitions;
+    if (!gate.take(needed, d.queueing ? PartitionGate::Length::kBrief : PartitionGate::length_of(d.spec))) {
+      auto busy = node_.busy_scripts.find([&gate](const scripting::BusyScript& script) {
+        return gate.missed().intersects(PartitionSet(script.partitions));
+      });
+      if (!busy && worker_.only_answers()) busy = beside;
+      if (busy) return refused(c, &d.spec, busy->refusal());
+      gate.hold(c, gate.missed());
+      return Admitted::kWaits;
+    }
+    if (needed.empty() || node_.workers.size() == 1) return Admitted::kPassed;
+    // The last holder's invalidations precede the reply.
+    if (c.tracking && worker_.mailbox().has_mail()) {
+      gate.hold(c, needed);
+      return Admitted::kWaits;
+    }
+    // A move may have begun to hold its slots, and visited these partitions, since the check before.
+    return HeldSlots{*this}.run(c, d);
+  }
+};
+
 // Whether the state of this node lets the command run here.
 struct OwnState : Check {
-  bool applies(const Connection& /*c*/, const CommandSpec& spec, Slot /*slot*/) const {
-    return uses_.node_checks.may_refuse(spec.flags) || memory_pressure() >= Pressure::kHold;
+  bool applies(const Connection& /*c*/, const CommandSpec& spec, Slot slot) const {
+    return uses_.node_checks.may_refuse(spec.flags, slot) || memory_pressure() >= Pressure::kHold;
   }
   Admitted run(Connection& c, const Dispatch& d) const {
     const CommandSpec& spec = d.spec;
@@ -385,30 +458,24 @@ struct KindAndSection : Check {
     if (!is_pausable(c) && (d.flags & (commands::kWrite | commands::kReadonly | commands::kMayReplicate)) != 0) {
       return refused(c, &spec, "ERR Replica can't interact with the keyspace");
     }
-    const bool asks_for_section = d.plan.exclusive || spec.where == Where::kExclusive;
-    if (d.queueing || d.plan.forward || !(asks_for_section || d.plan.target.several_workers)) return Admitted::kPassed;
+    if (d.queueing || d.plan.forward || !(d.plan.exclusive || needs_section(spec))) return Admitted::kPassed;
     // Nobody gets the section while a script takes too long.
-    if (const scripting::BusyScriptPtr busy = node_.busy_scripts.any() ? node_.busy_scripts.one() : nullptr) {
-      return refused(c, &spec, busy->refusal());
-    }
-    return asks_for_section || uses_.section_jobs.take_for(c) ? Admitted::kPassed : Admitted::kWaits;
+    const scripting::BusyScriptPtr busy = node_.busy_scripts.any() ? node_.busy_scripts.one() : nullptr;
+    return busy ? refused(c, &spec, busy->refusal()) : Admitted::kPassed;
   }
 };
 
-// For a command that runs at once. Others ask where they run.
+// For a command that runs at once. A job for the exclusive section asks when it runs.
 struct Locks : Check {
   bool applies(const Connection& /*c*/, const CommandSpec& /*spec*/, Slot slot) const {
     return !node_.locks.is_idle() && node_.locks.is_marked(slot);
   }
   Admitted run(Connection& c, const Dispatch& d) const {
     if (node_.locks.is_idle()) return Admitted::kPassed;
-    const Target& target = d.plan.target;
     const bool by_keys = (d.spec.where == Where::kOwner && !d.about_transaction) ||
+                         (d.spec.where == Where::kExclusive && !needs_section(d.spec)) ||
                          (d.spec.where == Where::kHome && d.spec.needs_all_slots != nullptr);
     if (d.queueing || d.plan.forward || d.plan.exclusive || !(by_keys || d.runs_queue)) return Admitted::kPassed;
-    const uint16_t owner =
-        target.slot && !target.several_workers ? node_.workers.owner_of(*target.slot) : worker_.index();
-    if ((d.runs_queue ? d.plan.worker : owner) != worker_.index()) return Admitted::kPassed;
     LockGate& gate = uses_.lock_gate;
     const commands::Transaction& t = c.transaction;
     const locks::Request request = d.runs_queue ? gate.request_of(caller_of(c), t.queue, t.watched_keys, t.part)
@@ -441,8 +508,8 @@ struct List {
   }
 };
 
-using All = List<Login, Rights, Flags, Port, WriteLine, Pause, HeldSlots, BusyScript, OlderMembers, Intake, Way,
-                 OwnState, KindAndSection, Locks>;
+using All = List<Login, Rights, Flags, Port, WriteLine, Pause, HeldSlots, LongScript, OlderMembers, Intake, Way,
+                 Partitions, OwnState, KindAndSection, Locks>;
 
 }  // namespace checks
 }  // namespace

@@ -11,11 +11,10 @@
 #include "node/runtime/worker/dispatch/transaction.h"
 #include "node/runtime/worker/execution/eviction.h"
 #include "node/runtime/worker/execution/node_checks.h"
-#include "node/runtime/worker/execution/section_jobs.h"
+#include "node/runtime/worker/execution/partition_gate.h"
 #include "node/runtime/worker/lookup/locate.h"
 #include "node/runtime/worker/lookup/lock_gate.h"
 #include "node/runtime/worker/lookup/script_inspector.h"
-#include "node/runtime/worker/tasks/held_commands.h"
 
 namespace guccho::runtime {
 
@@ -36,14 +35,13 @@ class Admission {
     WaitingClients& waiting;
     Eviction& eviction;
     NodeChecks& node_checks;
-    SectionJobs& section_jobs;
-    HeldCommands& held;
+    PartitionGate& partitions;
     Transactions& transactions;
     const ForwarderPtr& router;
   };
   Admission(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
-  // True for nearly every command: no check applies to it, so it runs or is handed over at once.
+  // True for nearly every command: no check applies to it, so it runs or is forwarded at once.
   bool is_plain(const Connection& c, const Ahead::Command& known, size_t argc) const;
   // Whether the command exists, and its arguments fit its record.
   static Admitted check_form(Connection& c, const commands::CommandSpec* spec, std::span<const std::string_view> args);

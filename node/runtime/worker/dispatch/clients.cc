@@ -60,9 +60,8 @@ void Clients::adopt_internal(net::Stream stream) {
 
 void Clients::rebind_waiting(const Connection& c) {
   const acl::UserRef user = c.user->unrestricted() ? nullptr : c.user;
-  if (c.blocked_at == worker_.index()) worker_.blocked().set_user(c.id, user);
+  if (c.blocked_at == worker_.index()) worker_.partition().blocked.set_user(c.id, user);
   if (c.worker == worker_.index()) uses_.router->rights_changed(c);
-  uses_.held.set_user(c.id, user);
 }
 
 // ---- the timer's part ----
@@ -116,7 +115,6 @@ void Clients::look_after(bool once_a_second) {
   uses_.waiting.set_deferred(deferred);
   worker_.stats().pubsub_clients.set(subscribers);
   worker_.stats().watching_clients.set(watching);
-  worker_.stats().clients_with_timeout.set(worker_.blocked().timed());
   worker_.stats().max_input_buffer.set(input);
   worker_.stats().max_output_buffer.set(output);
   worker_.stats().client_buffer_bytes.set(buffers);
@@ -126,14 +124,14 @@ void Clients::look_after(bool once_a_second) {
 void Clients::leave_blocked(const Connection& c) {
   node_.host.client_gone(c.id, c.held() == Hold::kDeferred);
   uses_.router->client_gone(c.id);
-  uses_.tasks.cancel_blocked(c);
+  uses_.blocking.cancel(c);
 }
 
 // ---- the end ----
 
-// Commands that it has handed to other workers may still run.
+// Another worker may be serving its blocked command at this moment.
 void Clients::end_session(const Connection& c) {
-  const bool unsettled = c.has_outstanding() && c.blocked_at != worker_.index();
+  const bool unsettled = c.has_outstanding() && node_.workers.size() > 1;
   node_.outcomes.with([&](auto& state) {
     state.links.erase(c.numbering.session);
     state.kept.close_session(c.numbering.session, unsettled ? c.numbering.next : 0);
@@ -148,7 +146,6 @@ void Clients::reap() {
     if (it->second->subscriptions) uses_.pubsub.leave_channels(*it->second);
     if (it->second->tracking) uses_.tracker.leave(*it->second);
     leave_blocked(*it->second);
-    it->second->resume_deferred();
     if (it->second->numbering.session != 0) end_session(*it->second);
     node_.command_logs.client_closed(id, it->second->address, it->second->name);
     uses_.client_limits.count_memory(*it->second);
@@ -164,19 +161,9 @@ void Clients::reap() {
   if (!uses_.connections.closed().empty())
     worker_.stats().connected_clients.set(uses_.connections.all().size() - internal_connections_);
   uses_.connections.closed().clear();
-  dead_told_ = 0;
-}
-
-void Clients::tell_of_dead() {
-  for (; dead_told_ < uses_.connections.closed().size(); ++dead_told_) {
-    const Connection* c = uses_.connections.find(uses_.connections.closed()[dead_told_]);
-    if (c == nullptr || c->blocked_at == Connection::kNowhere || c->blocked_at == worker_.index()) continue;
-    worker_.mailbox().to(c->blocked_at).gone.push_back(c->id);
-  }
 }
 
 bool Clients::finish() {
-  uses_.held.refuse_paused_tasks();
   std::vector<Connection*> clients;  // their commands may open internal connections
   for (const auto& [id, c] : uses_.connections.all()) {
     if (!c->internal) clients.push_back(c.get());

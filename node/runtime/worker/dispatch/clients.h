@@ -22,8 +22,6 @@
 #include "node/runtime/worker/dispatch/dispatch.h"
 #include "node/runtime/worker/notify/invalidate.h"
 #include "node/runtime/worker/notify/publish.h"
-#include "node/runtime/worker/tasks/held_commands.h"
-#include "node/runtime/worker/tasks/task_runner.h"
 
 namespace guccho::runtime {
 
@@ -37,8 +35,7 @@ class Clients {
     WaitingClients& waiting;
     PubSub& pubsub;
     Tracker& tracker;
-    HeldCommands& held;
-    TaskRunner& tasks;
+    Blocking& blocking;
     Dispatcher& dispatcher;
     const ForwarderPtr& router;
   };
@@ -59,8 +56,6 @@ class Clients {
   // ---- the end ----
   // Forgets the connections that were closed in this turn.
   void reap();
-  // Within the turn of a script, where reap() cannot run: other workers forget their blocking commands.
-  void tell_of_dead();
   // The node stops: connections end when their commands are answered. False while a reply is still to leave.
   bool finish();
 
@@ -73,7 +68,6 @@ class Clients {
   const Uses uses_;
   const Connection::Uses for_connections_{uses_.connections, uses_.memory_gate, uses_.read_ahead, uses_.dispatcher};
   size_t internal_connections_ = 0;
-  size_t dead_told_ = 0;                // of the closed ones, those that other workers know of already
   metrics::Counter connection_memory_;  // with routers' links
 };
 

@@ -1,4 +1,4 @@
-// Runs an admitted command here, or hands it to another worker or to the router.
+// Runs an admitted command here, or hands it to the router.
 #include "node/runtime/worker/dispatch/dispatch.h"
 
 #include <variant>
@@ -53,8 +53,12 @@ Dispatched Dispatcher::dispatch_plain(Connection& c, std::span<const std::string
       c.hold(Hold::kDrain);
       return Dispatched::kLater;
     }
-    worker_.stats().router_commands.add();
   }
+  if (way == Forwarder::Way::kHere &&
+      !uses_.partitions.take(PartitionSet::of(known_before.partition), PartitionGate::length_of(spec))) [[unlikely]] {
+    return dispatch_once(c, args, known_before);
+  }
+  if (c.router) worker_.stats().router_commands.add();
   c.last_command = &spec;
   ++c.commands;
   if (way == Forwarder::Way::kAway) {
@@ -76,14 +80,9 @@ Dispatched Dispatcher::dispatch_plain(Connection& c, std::span<const std::string
                                 .kept_number = number_to_keep(c, spec.flags)};
   note_use_of_data(c);
   if (has_effect(spec.flags)) c.wrote = c.durability.wrote = true;
-  if (!known_before.here) {
-    uses_.tasks.hand_over(node_.workers.owner_of(slot), c,
-                          {.sequence = c.replies.reserve(), .spec = &spec, .slot = slot, .caller = caller}, args);
-    c.note_under_way({&spec}, slot, has_effect(spec.flags));
-    return Dispatched::kTaken;
-  }
   const Dispatched done = run_here(c, spec, args, slot, caller);
   uses_.unit_end.finish();
+  worker_.held().end_command();
   return done;
 }
 
@@ -133,7 +132,7 @@ Dispatched Dispatcher::dispatch_once(Connection& c, std::span<const std::string_
 
 void Dispatcher::end_wait(Connection& c) {
   if (c.router) uses_.router->client_closed(c.id);
-  if (c.last_command->has(commands::kBlocking)) uses_.tasks.cancel_blocked(c);
+  if (c.last_command->has(commands::kBlocking)) uses_.blocking.cancel(c);
 }
 
 // ---- running ----
@@ -175,25 +174,32 @@ Dispatched Dispatcher::run_dispatched(Connection& c, const Dispatch& d) {
   } else if (d.plan.forward) {
     uses_.router->take(c, spec, d.args, target);
   } else if (spec.where == Where::kOwner) {
-    done = run_on_owner(c, spec, d.args, target);
+    done = run_on_keys(c, spec, d.args, target);
   } else if (spec.where == Where::kHome) {
     run_at_home(c, spec, d.args);
-  } else {
+  } else if (needs_section(spec)) {
     run_exclusive(c, spec, d.args);
+  } else {
+    run_on_all_keys(c, spec, d.args);
+  }
+  if (std::exchange(worker_.running().must_repeat, false)) [[unlikely]] {
+    --c.commands;
+    uses_.partitions.hold(c, worker_.held().all());
+    done = Dispatched::kLater;
   }
   c.note_published();
-  const bool is_under_way = c.replies.outstanding().next() != place;
-  if (is_under_way) c.note_under_way(CommandKind::of(spec, d.args), target.only_slot(), has_effect(d.flags));
-  // The invalidations that a write causes at another worker must precede the reply to the next command.
-  const bool awaits_invalidations = is_under_way && c.tracking && has_effect(d.flags) && !d.plan.forward;
-  if ((target.runs_alone || awaits_invalidations) && c.has_outstanding() && c.held() == Hold::kNone)
-    c.hold(Hold::kDrain);
+  if (c.replies.outstanding().next() != place)
+    c.note_under_way(CommandKind::of(spec, d.args), target.only_slot(), has_effect(d.flags));
+  if (target.runs_alone && c.has_outstanding() && c.held() == Hold::kNone) c.hold(Hold::kDrain);
+  // As after a forwarded write, the invalidations precede the reply to the next command.
+  if (c.router && c.tracking && c.tracking->broadcast) uses_.unit_end.send_broadcasts();
   // CLIENT CACHING is about the next command, or transaction.
   if (done == Dispatched::kTaken && c.tracking && c.tracking->caching && !c.transaction.active &&
       !spec.has(commands::kKeepsCaching)) {
     c.tracking->caching = false;
   }
   uses_.unit_end.finish();
+  worker_.held().end_command();
   return done;
 }
 
@@ -220,27 +226,14 @@ void Dispatcher::run_at_home(Connection& c, const CommandSpec& spec, std::span<c
   }
 }
 
-Dispatched Dispatcher::run_on_owner(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
-                                    const Target& target) {
+Dispatched Dispatcher::run_on_keys(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
+                                   const Target& target) {
   commands::Caller caller = caller_of(c);
   caller.reach = target.reach;
   if (is_import(c, spec)) {
     caller.from_primary = true;
     caller.may_block = false;
     caller.user = nullptr;
-  }
-  const uint16_t owner =
-      target.slot && !target.several_workers ? node_.workers.owner_of(*target.slot) : worker_.index();
-  if (owner != worker_.index()) {
-    Task task{.sequence = c.replies.reserve(), .spec = &spec, .slot = *target.slot, .caller = caller};
-    task.route_here = target.route_at_owner;
-    task.admitted = c.requests.room().was_admitted(c.commands);
-    uses_.tasks.hand_over(owner, c, std::move(task), args);
-    if (spec.has(commands::kBlocking)) c.blocked_at = owner;
-    // It may come back for the router, which takes such a command only alone.
-    const bool becomes_job = c.router && (target.reach != commands::Reach::kSlot || is_script_without_keys(spec, args));
-    if (spec.has(commands::kBlocking) || becomes_job) c.hold(Hold::kDrain);
-    return Dispatched::kTaken;
   }
   if (const Refusal refusal = target.route_at_owner ? uses_.locator.route_by_keys(caller, spec, args) : Refusal()) {
     refuse(c, &spec, refusal);
@@ -257,6 +250,10 @@ Dispatched Dispatcher::run_on_owner(Connection& c, const CommandSpec& spec, std:
     uses_.router->take_back(c.id, c.replies.reserve(), request.view());
   }
   return done;
+}
+
+void Dispatcher::run_on_all_keys(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args) {
+  uses_.executor.execute(spec, args, Slot(), caller_of(c), &c, c.replies.target());
 }
 
 void Dispatcher::run_exclusive(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args) {

@@ -19,13 +19,12 @@
 #include "node/runtime/worker/execution/blocking.h"
 #include "node/runtime/worker/execution/execute.h"
 #include "node/runtime/worker/execution/node_checks.h"
+#include "node/runtime/worker/execution/partition_gate.h"
 #include "node/runtime/worker/execution/section_jobs.h"
 #include "node/runtime/worker/execution/unit_end.h"
 #include "node/runtime/worker/lookup/locate.h"
 #include "node/runtime/worker/lookup/lock_gate.h"
 #include "node/runtime/worker/lookup/script_inspector.h"
-#include "node/runtime/worker/tasks/held_commands.h"
-#include "node/runtime/worker/tasks/task_runner.h"
 
 namespace guccho::runtime {
 
@@ -43,8 +42,7 @@ class Dispatcher final : public CommandHandler {
     Blocking& blocking;
     UnitEnd& unit_end;
     SectionJobs& section_jobs;
-    HeldCommands& held;
-    TaskRunner& tasks;
+    PartitionGate& partitions;
     Transactions& transactions;
     Admission& admission;
     const ForwarderPtr& router;
@@ -52,9 +50,6 @@ class Dispatcher final : public CommandHandler {
   Dispatcher(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
   Dispatched dispatch(Connection& c, std::span<const std::string_view> args, const Ahead::Command& known) override;
-  void commands_ended() override { uses_.tasks.deliver_what_waited(); }
-  void defer_message(const Connection& c, std::string_view bytes) override { uses_.tasks.defer_message(c, bytes); }
-  void resume_at(uint16_t worker, uint64_t client) override { uses_.held.resume_at(worker, client); }
   void end_wait(Connection& c) override;
 
  private:
@@ -66,9 +61,10 @@ class Dispatcher final : public CommandHandler {
   Dispatched run_dispatched(Connection& c, const Dispatch& d);
   Dispatched run_here(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
                       Slot slot, const commands::Caller& caller);
-  Dispatched run_on_owner(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
-                          const Target& target);
+  Dispatched run_on_keys(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
+                         const Target& target);
   void run_at_home(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args);
+  void run_on_all_keys(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args);
   void run_exclusive(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args);
 
   WorkerState& worker_;

@@ -1,4 +1,4 @@
-// Queueing a transaction, planning it, and sending it to where it runs.
+// Queueing a transaction, planning it, and running or forwarding it.
 #include "node/runtime/worker/dispatch/transaction.h"
 
 #include <fmt/core.h>
@@ -171,42 +171,32 @@ void Transactions::run_command(Connection& c, const Dispatch& d) {
 }
 
 void Transactions::run_watch(Connection& c, const Dispatch& d) {
-  const Target& target = d.plan.target;
   const std::vector<std::string_view> fresh = note_watched(c.transaction.watched_keys, c.db, d.args.subspan(1));
-  if (d.plan.forward) return uses_.router->take(c, d.spec, d.args, target);
+  if (d.plan.forward) return uses_.router->take(c, d.spec, d.args, d.plan.target);
   if (!c.transaction.watch_broken) c.transaction.watch_broken = std::make_shared<Watch>();
-  const uint16_t owner = node_.workers.owner_of(*target.slot);
-  WatchJob job{watch_of(c.transaction)};
-  for (const std::string_view key : fresh) job.watch->slots.push_back(key_slot(key));
-  if (owner == worker_.index() || target.several_workers || fresh.empty()) {
-    uses_.transaction_runner.execute_watch(job, c.db, fresh);
-    return resp::ReplyWriter(c.replies.target(), c.resp).ok();
-  }
-  Task task{.sequence = c.replies.reserve(), .spec = &d.spec, .slot = *target.slot, .caller = caller_of(c)};
-  task.watch = std::make_unique<WatchJob>(std::move(job));
-  uses_.tasks.hand_over(owner, c, std::move(task), fresh);
+  uses_.transaction_runner.execute_watch(watch_of(c.transaction), c.db, fresh);
+  resp::ReplyWriter(c.replies.target(), c.resp).ok();
 }
 
 ExecPlan Transactions::plan_exec(const Connection& c) {
   const commands::Transaction& transaction = c.transaction;
   const commands::Caller caller = caller_of(c);
   ExecPlan plan{.target = uses_.locator.find_target(caller, transaction.queue, transaction.watched_keys)};
-  Target& target = plan.target;
-  std::optional<uint16_t> worker;
-  const auto needs = [&](uint16_t one) { target.several_workers |= std::exchange(worker, one).value_or(one) != one; };
-  if (target.slot) needs(node_.workers.owner_of(*target.slot));
-  for (const commands::WatchedKey& key : transaction.watched_keys) needs(node_.workers.owner_of(key_slot(key.name)));
+  plan.partitions = plan.target.partitions;
+  for (const commands::WatchedKey& key : transaction.watched_keys)
+    plan.partitions |= PartitionSet::of(worker_.partition_index(key_slot(key.name)));
+  const bool has_trial = can_be_undone(transaction.queue);
   for (const QueuedCommand& q : transaction.queue) {
     // PUBLISH is a barrier of its connection and needs nothing of it.
     plan.session |= q.spec->where == Where::kHome && !q.spec->has(commands::kMayReplicate);
-    plan.exclusive |= q.spec->where == Where::kExclusive;
-    if (!target.refusal && commands::is_script_call(*q.spec)) {
-      target.several_workers |= uses_.script_inspector.reaches_far(caller, target.reach, *q.spec, views_of(q));
-    }
+    plan.exclusive |= needs_section(*q.spec);
+    if (q.spec->keys.empty()) plan.partitions |= uses_.locator.partitions_of(*q.spec, {});
+    if (plan.target.refusal || !commands::is_script_call(*q.spec) || node_.workers.size() == 1) continue;
+    if (!has_trial || uses_.script_inspector.needs_all_partitions(caller, *q.spec, views_of(q)))
+      plan.partitions = worker_.held().all();
   }
-  if (transaction.part.is_about_lock()) uses_.owner_steps.plan(transaction.part, target.slot.has_value(), needs);
-  if (plan.session) needs(worker_.index());
-  plan.worker = target.several_workers ? worker_.index() : worker.value_or(worker_.index());
+  if (transaction.part.is_about_lock())
+    plan.partitions |= uses_.owner_steps.partitions_of(transaction.part, plan.target.slot.has_value());
   return plan;
 }
 
@@ -243,26 +233,23 @@ void Transactions::run_exec(Connection& c, std::span<const std::string_view> arg
   if (node_.channels.has_monitors() && !c.internal) {
     job->shown = ExecJob::Shown{.client = uses_.executor.monitored_name(c), .word = std::string(args[0])};
   }
-  end_transaction(c);
+  commands::Transaction ended = std::exchange(c.transaction, {});
   commands::Caller caller = caller_of(c);
   caller.reach = target.reach;
   caller.lock = job->part.lock;
 
   if (plan.exclusive) {
     run_exec_in_section(c, std::move(job), caller, plan);
-  } else if (plan.worker != worker_.index()) {
-    job->denials = exec_denials(c, job->queue);
-    Task task{.sequence = c.replies.reserve(), .spec = &spec, .slot = target.slot.value_or(Slot()), .caller = caller};
-    task.route_here = target.route_at_owner;
-    task.exec = std::move(job);
-    uses_.tasks.hand_over(plan.worker, c, std::move(task), {});
-    if (c.router) c.hold(Hold::kDrain);  // it may come back for the router
   } else if (const Refusal refusal = target.route_at_owner ? uses_.locator.recheck_route(*job, caller) : Refusal()) {
     // The router has left it here only because of its watch, which nobody kept where the keys are now.
     if (!c.router) return refuse(c, &spec, refusal);
     reply.null_array();
   } else if (execute_whole(uses_.transaction_runner, *job, caller, c, plan.session)) {
     c.hold(Hold::kDeferred);
+  } else if (worker_.running().must_repeat) {
+    c.transaction = std::move(ended);
+    c.transaction.queue = std::move(job->queue);
+    c.transaction.watched_keys = std::move(job->watched);
   } else if (std::exchange(worker_.running().is_handed_back, false)) {
     uses_.router->take_exec(c, std::move(job), {.slot = target.slot, .spans_primaries = true}, false);
   }
@@ -298,7 +285,8 @@ void Transactions::forward_exec(Connection& c, std::string_view word, std::uniqu
   const CommandSpec& spec = commands::exec_command();
   const bool watches_elsewhere = c.transaction.watches_elsewhere;
   end_transaction(c);
-  for (const std::string& denial : exec_denials(c, job->queue)) {
+  for (const QueuedCommand& q : job->queue) {
+    const std::string denial = c.user->unrestricted() ? "" : exec_denial(c, *c.user, *q.spec, views_of(q));
     if (!denial.empty()) return refuse(c, &spec, Refusal::other(exec_abort(denial)));
   }
   for (const auto& [q, place] : job->searches) {
@@ -312,13 +300,6 @@ void Transactions::forward_exec(Connection& c, std::string_view word, std::uniqu
     uses_.executor.feed_monitors(who, c.db, std::array{word}, spec);
   }
   uses_.router->take_exec(c, std::move(job), target, watches_elsewhere);
-}
-
-std::vector<std::string> Transactions::exec_denials(Connection& c, std::span<const QueuedCommand> queue) {
-  std::vector<std::string> denials;
-  if (c.user->unrestricted()) return denials;
-  for (const QueuedCommand& q : queue) denials.push_back(exec_denial(c, *c.user, *q.spec, views_of(q)));
-  return denials;
 }
 
 }  // namespace guccho::runtime

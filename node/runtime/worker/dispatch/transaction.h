@@ -1,7 +1,7 @@
 // MULTI, EXEC, DISCARD, WATCH, UNWATCH: queueing, and choosing where a transaction runs.
 //
-// A transaction runs as one unit on the worker that owns its keys. When it needs more than one worker, that of its
-// connection seizes the exclusive section (section.h). One with node-wide commands waits for a section of its own.
+// A transaction runs as one unit on the worker of its connection, which holds the partitions of its keys. One with
+// node-wide commands waits for the exclusive section.
 #pragma once
 
 #include <memory>
@@ -15,8 +15,8 @@
 #include "node/runtime/worker/connection/forwarder.h"
 #include "node/runtime/worker/connection/waiting_clients.h"
 #include "node/runtime/worker/core/dispatched.h"
+#include "node/runtime/worker/core/exec_job.h"
 #include "node/runtime/worker/core/watch_table.h"
-#include "node/runtime/worker/core/worker_message.h"
 #include "node/runtime/worker/core/worker_state.h"
 #include "node/runtime/worker/execution/execute.h"
 #include "node/runtime/worker/execution/section_jobs.h"
@@ -24,7 +24,6 @@
 #include "node/runtime/worker/lookup/locate.h"
 #include "node/runtime/worker/lookup/lock_gate.h"
 #include "node/runtime/worker/lookup/script_inspector.h"
-#include "node/runtime/worker/tasks/task_runner.h"
 
 namespace guccho::runtime {
 
@@ -40,7 +39,6 @@ class Transactions {
     OwnerSteps& owner_steps;
     TransactionRunner& transaction_runner;
     SectionJobs& section_jobs;
-    TaskRunner& tasks;
     const ForwarderPtr& router;
   };
   Transactions(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
@@ -59,8 +57,6 @@ class Transactions {
   Refusal refusal_of_spanning(Connection& c, const Target& target);
   void run_watch(Connection& c, const Dispatch& d);
   void run_exec(Connection& c, std::span<const std::string_view> args, const ExecPlan& plan);
-  // For each queued command: the error if the connection's user may no longer run it, else an empty text.
-  std::vector<std::string> exec_denials(Connection& c, std::span<const commands::QueuedCommand> queue);
   void forward_exec(Connection& c, std::string_view word, std::unique_ptr<ExecJob> job, const Target& target);
   void run_exec_in_section(Connection& c, const std::shared_ptr<ExecJob>& job, const commands::Caller& caller,
                            const ExecPlan& plan);

@@ -1,8 +1,9 @@
-// Blocking commands on the worker that owns their keys: waiting, being served, giving up.
+// Blocking commands: waiting, being served, giving up.
 #include "node/runtime/worker/execution/blocking.h"
 
 #include <algorithm>
 #include <limits>
+#include <map>
 #include <variant>
 
 #include "node/base/clock.h"
@@ -50,22 +51,13 @@ void count_call(metrics::WorkerStats& stats, const BlockedCommand& command) {
 
 void Blocking::run(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
                    const commands::Caller& caller) {
-  // Nothing is outstanding: a blocking command is a barrier.
-  const ReplyPlace place{.worker = worker_.index(), .client = c.id, .sequence = c.replies.outstanding().next()};
-  if (execute(spec, args, slot, caller, &c, place, c.replies.target())) return;
-  c.replies.reserve();
-  c.blocked_at = worker_.index();
-  c.hold(Hold::kDrain);
-}
-
-bool Blocking::execute(const CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
-                       const commands::Caller& caller, commands::Session* session, const ReplyPlace& place,
-                       resp::Buffer& out) {
-  place_ = &place;
-  const bool answered = execute_with_receipt(spec, args, slot, caller, session, out);
-  place_ = nullptr;
+  running_ = &c;
+  const bool answered = execute_with_receipt(spec, args, slot, caller, &c, c.replies.target());
+  running_ = nullptr;
   if (caller.peeks) end_reservations(spec, args, caller.client_id);
-  return answered;
+  if (answered) return;
+  c.replies.reserve();
+  c.hold(Hold::kDrain);
 }
 
 // The router's next peek is in line now, so the keys go to the client that has waited longest.
@@ -75,7 +67,8 @@ void Blocking::end_reservations(const CommandSpec& spec, std::span<const std::st
     const Slot slot = key_slot(key);
     if (locks.is_marked(slot))
       locks.with([&](locks::LockTable& table) { table.end_reservation(slot, link, monotonic_now()); });
-    worker_.data_owner(slot).blocked().touch(key);
+    worker_.partition_of(slot).blocked.touch(key);
+    held_.set_unsettled(true);
   }
 }
 
@@ -101,61 +94,51 @@ bool Blocking::execute_with_receipt(const CommandSpec& spec, std::span<const std
   return answered;
 }
 
-// The section is held. The command keeps the keys of this worker.
-void Blocking::place_stand_ins(BlockedCommand& command) {
-  NodeState& node = worker_.node();
-  std::vector<std::vector<std::string>> keys(node.workers.size());
-  for (std::string& key : command.keys) keys[node.workers.owner_of(key_slot(key))].push_back(std::move(key));
-  command.keys = std::exchange(keys[worker_.index()], {});
-  for (uint16_t i = 0; i < node.workers.size(); ++i) {
-    if (keys[i].empty()) continue;
-    worker_.at_worker(i).blocked().add({.place = command.place,
-                                        .caller = {.db = command.caller.db, .waited_ms = command.caller.waited_ms},
-                                        .keys = std::move(keys[i]),
-                                        .type = command.type,
-                                        .when_gone = command.when_gone,
-                                        .polls = command.polls,
-                                        .needs_section = true,
-                                        .is_stand_in = true,
-                                        .since = command.since});
-  }
+// A keeper wakes for its timers anyway, so only an earlier deadline costs a wake-up.
+void Blocking::publish_counts(Partition& partition) {
+  const BlockedClients& blocked = partition.blocked;
+  WorkerState& keeper = worker_.at_worker(partition.index);
+  partition.blocked_clients.set(blocked.size());
+  keeper.stats().blocking_keys.set(blocked.keys());
+  keeper.stats().blocking_keys_when_gone.set(blocked.keys_when_gone());
+  keeper.stats().clients_with_timeout.set(blocked.timed());
+  const uint64_t next = blocked.next_deadline();
+  const uint64_t before = partition.next_deadline.exchange(next);
+  const uint64_t period = 1'000'000'000 / worker_.config().hz;
+  const bool is_earlier = next != 0 && (before == 0 || next < before);
+  if (is_earlier && next < nanos_now() + period && &keeper != &worker_) keeper.wake();
 }
 
-std::optional<BlockedClients::Ticket> Blocking::ticket_of(const ReplyPlace& place) const {
-  const auto ticket = blocked_.of_client(place.client);
-  return ticket && blocked_.find(*ticket)->place.sequence == place.sequence ? ticket : std::nullopt;
+void Blocking::add(Partition& partition, BlockedCommand command) {
+  partition.blocked.add(std::move(command));
+  publish_counts(partition);
 }
 
-// A stand-in that outlives its command serves nobody.
-BlockedCommand Blocking::remove(BlockedClients::Ticket ticket) {
-  BlockedCommand command = blocked_.remove(ticket);
-  uses_.waiting.count_blocked();
-  if (!command.needs_section || command.is_stand_in) return command;
-  NodeState& node = worker_.node();
-  for (uint16_t i = 0; i < node.workers.size(); ++i) {
-    if (i == worker_.index()) continue;
-    const auto forget = [&other = at_worker(i), place = command.place] {
-      if (const auto stand_in = other.ticket_of(place)) other.remove(*stand_in);
-    };
-    node.exclusive.inside() && !worker_.serves_busy() ? forget() : worker_.at_worker(i).post(forget);
-  }
+BlockedCommand Blocking::remove(Partition& partition, Ticket ticket) {
+  BlockedCommand command = partition.blocked.remove(ticket);
+  publish_counts(partition);
+  if (command.is_stand_in) return command;
+  command.state->end();
+  command.partitions.for_each(worker_.node().workers.size(), [&](uint16_t index) {
+    if (index != partition.index) sweep_client(index, command.place.client);
+  });
   return command;
 }
 
 void Blocking::block(const commands::Context& context, const commands::Block& block) {
   if (serving_) return;  // it keeps its place and its deadline
-  if (place_ == nullptr) {
+  if (running_ == nullptr) {
     log::warning("{} cannot wait here", context.spec.full_name);
     std::abort();
   }
   BlockedCommand command;
-  command.place = *place_;
+  // Nothing is outstanding: a blocking command is a barrier.
+  command.place = {.worker = worker_.index(), .client = running_->id, .sequence = running_->replies.outstanding().next()};
   command.spec = &context.spec;
   const std::span<const std::string_view> request = block.request.empty() ? context.args : block.request;
   command.args.assign(request.begin(), request.end());
   command.slot = context.slot;
   command.caller = context.caller;
-  command.keys.assign(block.keys.begin(), block.keys.end());
   command.type = block.type;
   command.null_array = block.null_array;
   command.when_gone = block.when_gone;
@@ -167,46 +150,88 @@ void Blocking::block(const commands::Context& context, const commands::Block& bl
   const uint64_t room = (std::numeric_limits<uint64_t>::max() - command.since) / kNanosPerMilli;
   if (timeout != 0 && timeout < room) command.deadline = command.since + timeout * kNanosPerMilli;
   command.since -= std::min(command.since, context.caller.waited_ms * kNanosPerMilli);
-  command.needs_section = context.caller.reach != commands::Reach::kSlot &&
-                          uses_.locator.find_target(context.caller, context.spec, context.args).several_workers;
-  if (command.needs_section) place_stand_ins(command);
-  blocked_.add(std::move(command));
-  uses_.waiting.count_blocked();
+  command.state = running_->blocked_state = std::make_shared<WaitState>();
+  running_->blocked_at = worker_.partition_index(context.slot);
+  command.partitions = PartitionSet::of(running_->blocked_at);
+  std::map<uint16_t, std::vector<std::string>> other_keys;
+  for (const std::string_view key : keys_of(context.spec, context.args))
+    command.partitions |= PartitionSet::of(worker_.partition_index(key_slot(key)));
+  for (const std::string_view key : block.keys) {
+    const uint16_t index = worker_.partition_index(key_slot(key));
+    (index == running_->blocked_at ? command.keys : other_keys[index]).emplace_back(key);
+  }
+  for (auto& [index, keys] : other_keys) {
+    add(held_.at(index), {.place = command.place,
+                          .slot = command.slot,
+                          .caller = {.db = command.caller.db, .waited_ms = command.caller.waited_ms},
+                          .keys = std::move(keys),
+                          .type = command.type,
+                          .when_gone = command.when_gone,
+                          .polls = command.polls,
+                          .partitions = command.partitions,
+                          .state = command.state,
+                          .is_stand_in = true,
+                          .since = command.since});
+  }
+  add(held_.at(running_->blocked_at), std::move(command));
 }
 
 // ---- being served ----
 
 // Serving changes keys too (BLMOVE), for which others may wait.
 void Blocking::serve_ready() {
-  if (serving_ || worker_.serves_busy()) return;  // the latter: the script is not over
-  while (blocked_.has_ready()) serve_waiters_of(blocked_.take_ready());
+  if (serving_ || worker_.only_answers()) return;  // the latter: the script is not over
+  held_.for_each([](Partition& partition) {
+    if (std::exchange(partition.needed_by_waiters, {}).empty()) return;
+    for (const std::string& key : std::exchange(partition.deferred_keys, {})) partition.blocked.touch(key);
+  });
+  for (bool again = true; std::exchange(again, false);) {
+    held_.for_each([&](Partition& partition) {
+      for (; partition.blocked.has_ready(); again = true) serve_waiters_of(partition, partition.blocked.take_ready());
+    });
+  }
+  bool is_unsettled = false;
+  held_.for_each([&](const Partition& partition) { is_unsettled |= partition.is_unsettled(); });
+  held_.set_unsettled(is_unsettled);
 }
 
-void Blocking::serve_waiters_of(const std::string& key) {
+void Blocking::serve_waiters_of(Partition& partition, const std::string& key) {
   const store::KeyRef name(key_slot(key), key);
-  dataset::Databases& databases = worker_.databases();
-  BlockedClients::Ticket last = 0;
-  while (const auto ticket = blocked_.next(key, last)) {
+  BlockedClients& blocked = partition.blocked;
+  Ticket last = 0;
+  while (const auto ticket = blocked.next(key, last)) {
     last = *ticket;
-    const BlockedCommand& command = *blocked_.find(*ticket);
-    const store::Entry* entry = databases[command.caller.db].find_live(name, worker_.now(), store::Touch::kNo);
+    const BlockedCommand& entry = *blocked.find(*ticket);
+    if (entry.state->is_over()) {
+      remove_if_over(partition, entry.place.client);
+      continue;
+    }
+    const store::Entry* value = partition.databases[entry.caller.db].find_live(name, worker_.now(), store::Touch::kNo);
     // However many wait for it, the first who finds it gone is the last who looks.
     const auto has_it = [&](store::Keyspace& data) { return data.find(name) != nullptr; };
-    if (entry == nullptr && !blocked_.wanted_when_gone(key) && databases.sum(has_it) == 0) return;
-    if (!command.when_gone && (entry == nullptr || entry->type() != command.type)) continue;
+    if (value == nullptr && !blocked.wanted_when_gone(key) && partition.databases.sum(has_it) == 0) return;
+    if (!entry.when_gone && (value == nullptr || value->type() != entry.type)) continue;
     if (is_paused(name.slot)) {
-      paused_keys_.insert(key);
+      partition.paused_keys.insert(key);
       return;
     }
-    if (command.needs_section && !uses_.section.take()) {
-      deferred_keys_.insert(key);
+    if (!held_.try_add(entry.partitions)) {
+      partition.deferred_keys.insert(key);
+      partition.needed_by_waiters |= entry.partitions;
       return;
     }
-    if (!worker_.node().locks.is_idle() && !passes_locks(command)) {
-      locked_keys_.insert(key);
+    // The command may have ended before its partition was taken.
+    if (entry.state->is_over()) {
+      remove_if_over(partition, entry.place.client);
+      continue;
+    }
+    Partition& home = worker_.partition_of(entry.slot);
+    const Ticket whole = home.blocked.of_client(entry.place.client).value();
+    if (!worker_.node().locks.is_idle() && !passes_locks(partition, *home.blocked.find(whole))) {
+      partition.locked_keys.insert(key);
       return;
     }
-    command.is_stand_in ? serve_at_home(command.place) : serve(*ticket);
+    serve(home, whole);
   }
 }
 
@@ -218,60 +243,37 @@ bool Blocking::is_paused(Slot slot) const {
 }
 
 void Blocking::retry_paused() {
-  for (const std::string& key : std::exchange(paused_keys_, {})) blocked_.touch(key);
-}
-
-void Blocking::retry_deferred() {
-  for (const std::string& key : std::exchange(deferred_keys_, {})) blocked_.touch(key);
+  for (const std::string& key : std::exchange(own_.paused_keys, {})) own_.blocked.touch(key);
+  if (own_.blocked.has_ready()) held_.set_unsettled(true);
 }
 
 // They are served at once, since the other commands that waited for the lock have come later.
 void Blocking::retry_locked() {
-  if (locked_clients_.empty()) return;
-  for (const std::string& key : std::exchange(locked_keys_, {})) blocked_.touch(key);
-  const std::set<uint64_t> clients = std::exchange(locked_clients_, {});
+  if (own_.locked_clients.empty()) return;
+  for (const std::string& key : std::exchange(own_.locked_keys, {})) own_.blocked.touch(key);
+  const std::set<uint64_t> clients = std::exchange(own_.locked_clients, {});
   serve_ready();
   worker_.node().locks.with([&](locks::LockTable& table) {
     for (const uint64_t client : clients) {
-      if (!locked_clients_.contains(client)) table.withdraw({client, worker_.index()}, monotonic_now());
+      if (!own_.locked_clients.contains(client)) table.withdraw({client, own_.index}, monotonic_now());
     }
   });
 }
 
-bool Blocking::passes_locks(const BlockedCommand& command) {
-  const BlockedCommand* whole = &command;
-  if (command.is_stand_in) {
-    Blocking& home = at_worker(command.place.worker);
-    const auto ticket = home.ticket_of(command.place);
-    if (!ticket) return true;
-    whole = home.blocked_.find(*ticket);
-  }
-  const std::vector<std::string_view> args(whole->args.begin(), whole->args.end());
+bool Blocking::passes_locks(Partition& partition, const BlockedCommand& command) {
+  const std::vector<std::string_view> args(command.args.begin(), command.args.end());
   LockGate& gate = uses_.lock_gate;
-  locks::Request request = gate.request_of(whole->caller, *whole->spec, args);
+  locks::Request request = gate.request_of(command.caller, *command.spec, args);
+  request.waiter.worker = partition.index;
   request.patient = true;
-  request.takes = !whole->caller.peeks || whole->caller.stands_in_line();
+  request.takes = !command.caller.peeks || command.caller.stands_in_line();
   if (gate.admit(request) == locks::Verdict::kGo) return true;
-  locked_clients_.insert(request.waiter.client);
+  partition.locked_clients.insert(request.waiter.client);
   return false;
 }
 
-void Blocking::serve_at_home(ReplyPlace place) {
-  Blocking& home = at_worker(place.worker);
-  if (const auto ticket = home.ticket_of(place)) {
-    uses_.section.act_for(home.worker_, [&] { home.serve(*ticket); });
-  }
-}
-
-void Blocking::serve(BlockedClients::Ticket ticket) {
-  const BlockedCommand& command = *blocked_.find(ticket);
-  // Nothing is taken for a connection that is about to be forgotten.
-  const bool ours = command.place.worker == worker_.index();
-  const Connection* c = ours ? uses_.connections.find(command.place.client) : nullptr;
-  if (ours && (c == nullptr || c->closing())) {
-    remove(ticket);
-    return;
-  }
+void Blocking::serve(Partition& partition, Ticket ticket) {
+  const BlockedCommand& command = *partition.blocked.find(ticket);
   const CommandSpec& spec = *command.spec;
   const std::vector<std::string_view> args(command.args.begin(), command.args.end());
   // Since it began to wait, its user's rules may have changed, too.
@@ -283,12 +285,14 @@ void Blocking::serve(BlockedClients::Ticket ticket) {
       command.caller.reach == commands::Reach::kSlot && worker_.routes().served.contains(command.slot);
   if (refusal.empty() && !is_served) {
     refusal = uses_.locator.recheck_route(spec, args, command.caller).text;
-    if (!refusal.empty() && command.caller.router) return send_elsewhere(ticket);
+    if (!refusal.empty() && command.caller.router) return send_elsewhere(partition, ticket);
   }
   if (!refusal.empty()) {
     count_refusal(worker_.stats(), &spec, Refusal::other(refusal));
-    return end_block(ticket, error_reply(refusal));
+    return end_block(partition, ticket, error_reply(refusal));
   }
+  const std::shared_ptr<WaitState> state = command.state;
+  if (!state->begin_serving()) return remove_if_over(partition, command.place.client);
   served_reply_.clear();
   serving_ = true;
   commands::Caller caller = command.caller;
@@ -297,83 +301,111 @@ void Blocking::serve(BlockedClients::Ticket ticket) {
   serving_ = false;
   if (answered && command.caller.stands_in_line() && served_reply_.view().starts_with('$'))
     reserve(command.caller, resp::text_of(served_reply_.view()));
-  if (answered) end_block(ticket, served_reply_.view());
+  if (answered) end_block(partition, ticket, served_reply_.view());
+  state->end_serving();
 }
 
 // ---- the end of waiting ----
 
-void Blocking::end_block(BlockedClients::Ticket ticket, std::string_view reply, ReplyBatch::Kind kind) {
-  const BlockedCommand command = remove(ticket);
-  ReplyBatch& replies = worker_.mailbox().replies_to(command.place.worker);
-  replies.bytes.append(reply);
-  replies.headers.push_back({command.place.client, command.place.sequence, reply.size(), kind});
+void Blocking::end_block(Partition& partition, Ticket ticket, std::string_view reply, ReplyBatch::Kind kind) {
+  send_reply(remove(partition, ticket).place, reply, kind);
+}
+
+void Blocking::send_reply(const ReplyPlace& place, std::string_view reply, ReplyBatch::Kind kind) {
+  std::unique_ptr<ReplyBatch>& replies = worker_.mailbox().to(place.worker).replies;
+  if (!replies) replies = std::make_unique<ReplyBatch>();
+  replies->bytes.append(reply);
+  replies->headers.push_back({place.client, place.sequence, reply.size(), kind});
 }
 
 void Blocking::time_out() {
   const uint64_t now = nanos_now();
-  while (const auto ticket = blocked_.due(now)) {
-    const BlockedCommand& command = *blocked_.find(*ticket);
+  while (const auto ticket = own_.blocked.due(now)) {
+    const BlockedCommand& command = *own_.blocked.find(*ticket);
     count_call(worker_.stats(), command);
     // Its client keeps its place until the next peek has arrived.
     if (command.caller.stands_in_line()) {
       const std::vector<std::string_view> args(command.args.begin(), command.args.end());
       for (const std::string_view key : keys_of(*command.spec, args)) reserve(command.caller, key);
     }
-    end_block(*ticket, timeout_reply(command));
+    end_block(own_, *ticket, timeout_reply(command));
   }
 }
 
 bool Blocking::unblock(uint64_t client, bool with_error) {
-  const auto ticket = blocked_.of_client(client);
-  if (!ticket || blocked_.find(*ticket)->is_stand_in) return false;
-  const BlockedCommand& command = *blocked_.find(*ticket);
+  const auto ticket = own_.blocked.of_client(client);
+  if (!ticket || own_.blocked.find(*ticket)->is_stand_in) return false;
+  const BlockedCommand& command = *own_.blocked.find(*ticket);
   count_call(worker_.stats(), command);
   if (with_error) {
     worker_.stats().commands[command.spec->id].failed.add();
     worker_.stats().errors.record(kByRequest);
   }
-  end_block(*ticket, with_error ? error_reply(kByRequest) : timeout_reply(command));
+  end_block(own_, *ticket, with_error ? error_reply(kByRequest) : timeout_reply(command));
   worker_.wake();  // the reply waits for the next turn
   return true;
 }
 
-void Blocking::end_client(uint64_t client) {
-  if (const auto ticket = blocked_.of_client(client)) remove(*ticket);
-  blocked_.end(client);
+void Blocking::cancel(const Connection& c) {
+  if (c.blocked_at == Connection::kNowhere || !c.has_outstanding()) return;
+  // The connection need not wait for a busy partition. A second reply for the same place is ignored.
+  if (c.blocked_state->end()) {
+    send_reply({.worker = worker_.index(), .client = c.id, .sequence = c.replies.outstanding().first()}, "",
+               ReplyBatch::Kind::kLastReply);
+  }
+  sweep_client(c.blocked_at, c.id);
+  worker_.wake();  // the reply waits for the next turn
 }
 
-void Blocking::forget_client(uint64_t client) {
-  const auto ticket = blocked_.of_client(client);
+void Blocking::sweep_client(uint16_t partition, uint64_t client) {
+  if (held_.try_add(PartitionSet::of(partition))) return remove_if_over(held_.at(partition), client);
+  Blocking& keeper = at_worker(partition);
+  const auto note = [&keeper, client] {
+    keeper.to_sweep_.push_back(client);
+    keeper.own_.needs_keeper.store(true);
+  };
+  keeper.worker_.post(note);
+}
+
+void Blocking::sweep() {
+  for (const uint64_t client : std::exchange(to_sweep_, {})) remove_if_over(own_, client);
+}
+
+void Blocking::remove_if_over(Partition& partition, uint64_t client) {
+  const auto ticket = partition.blocked.of_client(client);
+  const BlockedCommand* entry = ticket ? partition.blocked.find(*ticket) : nullptr;
+  if (entry == nullptr || !entry->state->is_over()) return;
+  if (entry->is_stand_in) return static_cast<void>(remove(partition, *ticket));
   // A connection that its client has closed waits for this answer.
-  if (ticket && !blocked_.find(*ticket)->is_stand_in) end_block(*ticket, "", ReplyBatch::Kind::kLastReply);
-  blocked_.forget(client);
+  end_block(partition, *ticket, "", ReplyBatch::Kind::kLastReply);
 }
 
 // The role of this node or the owner of a slot has changed.
 void Blocking::recheck(bool was_primary) {
   const bool lost_role = was_primary && !worker_.routes().is_primary;
-  for (const BlockedClients::Ticket ticket : blocked_.all()) {
-    const BlockedCommand& command = *blocked_.find(ticket);
+  if (own_.blocked.empty()) return;
+  for (const Ticket ticket : own_.blocked.all()) {
+    const BlockedCommand& command = *own_.blocked.find(ticket);
     if (command.is_stand_in) continue;
     const std::string error = lost_role ? std::string(kUnblockedByRole) : why_not_here(command);
     if (error.empty()) continue;
     worker_.stats().errors.record(error);
     if (command.caller.router) {
-      send_elsewhere(ticket);
+      send_elsewhere(own_, ticket);
     } else {
-      end_block(ticket, error_reply(error), lost_role ? ReplyBatch::Kind::kLastReply : ReplyBatch::Kind::kReply);
+      end_block(own_, ticket, error_reply(error), lost_role ? ReplyBatch::Kind::kLastReply : ReplyBatch::Kind::kReply);
     }
   }
   worker_.wake();
 }
 
 // A client of the router port does not learn of it: its command waits at another node from now on.
-void Blocking::send_elsewhere(BlockedClients::Ticket ticket) {
-  const BlockedCommand& command = *blocked_.find(ticket);
+void Blocking::send_elsewhere(Partition& partition, Ticket ticket) {
+  const BlockedCommand& command = *partition.blocked.find(ticket);
   const std::vector<std::string_view> args(command.args.begin(), command.args.end());
   resp::Buffer request;
   resp::append_request(request, args);
-  end_block(ticket, request.view(), ReplyBatch::Kind::kRequest);
+  end_block(partition, ticket, request.view(), ReplyBatch::Kind::kRequest);
 }
 
 // The error for a command whose keys cannot come to be here any more; empty while they may.

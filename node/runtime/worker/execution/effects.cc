@@ -8,22 +8,25 @@
 
 namespace guccho::runtime {
 
-// The keys may be those of other workers, inside the exclusive section.
 void Executor::tell_move(std::span<const std::string_view> args) {
   const commands::CommandSpec* spec = commands::resolve(args);
   if (spec == nullptr || !spec->has(commands::kWrite)) return;
   std::vector<commands::KeyPosition> keys;
   if (!spec->keys.empty()) commands::find_keys(*spec, args, keys);
   const migration::Write write{.db = worker_.running().db, .spec = *spec, .args = args, .keys = keys};
-  if (keys.empty()) worker_.leaving().outflow()->note_keyless(write);
+  // A write without keys runs inside the exclusive section.
+  migration::Outflow* own = keys.empty() ? worker_.partition().leaving.outflow() : nullptr;
+  if (own != nullptr) own->note_keyless(write);
   for (const commands::KeyPosition& key : keys) {
-    migration::Outflow* outflow = worker_.data_owner(key_slot(args[key.index])).leaving().outflow();
+    migration::Outflow* outflow = worker_.partition_of(key_slot(args[key.index])).leaving.outflow();
     if (outflow != nullptr) outflow->note(write, key);
   }
 }
 
 void Executor::replicate(std::span<const std::string_view> args) {
-  if (worker_.leaving().outflow() != nullptr) [[unlikely]]
+  bool may_leave = false;
+  worker_.held().for_each([&](const Partition& partition) { may_leave |= partition.leaving.outflow() != nullptr; });
+  if (may_leave) [[unlikely]]
     tell_move(args);
   if (Tentative* held = worker_.running().tentative; held != nullptr && held->of == Tentative::Of::kLock) [[unlikely]]
     return locks::append_write(held->writes, worker_.running().db, args);
@@ -34,11 +37,11 @@ void Executor::replicate(std::span<const std::string_view> args) {
 }
 
 void Executor::key_changed(Slot slot, std::string_view key, uint32_t event_class, std::string_view event) {
-  WorkerState& owner = worker_.data_owner(slot);
+  Partition& owner = worker_.partition_of(slot);
   if (Tentative* held = worker_.running().tentative) [[unlikely]] {
     const bool is_published = (worker_.config().notify_keyspace_events & event_class) != 0;
-    const bool may_be_awaited = held->of == Tentative::Of::kLock || !owner.watches().empty() ||
-                                !owner.blocked().empty() || owner.tracking().wanted;
+    const bool may_be_awaited = held->of == Tentative::Of::kLock || !owner.watches.empty() || !owner.blocked.empty() ||
+                                uses_.tracker.is_wanted(owner);
     const auto is_same = [&](const Tentative::Effect& last) {
       return last.event_class == event_class && last.name == key && last.db == worker_.running().db &&
              last.client == worker_.running().client;
@@ -51,16 +54,19 @@ void Executor::key_changed(Slot slot, std::string_view key, uint32_t event_class
                       .name = std::string(key),
                       .text = std::string(event)});
   }
-  if (!owner.watches().empty()) {
+  if (!owner.watches.empty()) {
     // The cycle tells of a key before it goes.
     const auto is_gone = [&] {
       return event_class == config::kNotifyExpired ||
-             owner.databases()[worker_.running().db].find({slot, key}) == nullptr;
+             owner.databases[worker_.running().db].find({slot, key}) == nullptr;
     };
-    owner.watches().touch(key, is_gone, worker_.running().db);
+    owner.watches.touch(key, is_gone, worker_.running().db);
   }
-  if (!owner.blocked().empty()) owner.blocked().touch(key);
-  if (owner.tracking().wanted) uses_.tracker.at_worker(owner.index()).touch(key, worker_.running().client);
+  if (!owner.blocked.empty()) {
+    owner.blocked.touch(key);
+    if (owner.blocked.has_ready()) worker_.held().set_unsettled(true);
+  }
+  if (uses_.tracker.is_wanted(owner)) uses_.tracker.touch(owner, key, worker_.running().client);
   if ((worker_.config().notify_keyspace_events & event_class) != 0) [[unlikely]] {
     // The owner of a slot that arrives tells of its changes.
     if (!worker_.routes().arriving.contains(slot)) uses_.pubsub.notify_key_event(event_class, event, key);
@@ -79,7 +85,8 @@ void Executor::commit(Tentative& tentative) {
       uses_.tracker.remember_key(effect.name, {effect.client, effect.home});
     } else {
       const bool sharded = effect.kind == Tentative::Effect::Kind::kShardMessage;
-      uses_.pubsub.publish(PubSub::Scope::kCluster, sharded, effect.name, effect.text);
+      uses_.pubsub.publish(effect.is_for_node ? PubSub::Scope::kNode : PubSub::Scope::kCluster, sharded, effect.name,
+                           effect.text);
     }
   }
   worker_.running().client = outer;
@@ -94,9 +101,10 @@ void Executor::announce_drop(Database db, std::span<const std::string> keys) {
     worker_.log_batch().add(db, std::array<std::string_view, 2>{"PING", commands::kCleanUpPing});
   replicate(request);
   worker_.log_batch().end_unit();
+  Partition& partition = worker_.partition();
   for (const std::string& key : keys) {
-    worker_.watches().touch(key, [] { return true; }, db);
-    if (worker_.tracking().wanted) uses_.tracker.touch(key, 0);
+    partition.watches.touch(key, [] { return true; }, db);
+    if (uses_.tracker.is_wanted(partition)) uses_.tracker.touch(partition, key, 0);
   }
 }
 
@@ -133,8 +141,11 @@ uint64_t Executor::publish(const commands::Caller& caller, bool sharded, std::st
   Tentative* held = worker_.running().tentative;
   const auto scope = caller.router || caller.of_router ? PubSub::Scope::kCluster : PubSub::Scope::kNode;
   if (held == nullptr) return uses_.pubsub.publish(scope, sharded, channel, message);
-  held->add({.kind = sharded ? kShardMessage : kMessage, .name = std::string(channel), .text = std::string(message)});
-  return uses_.pubsub.count_receivers(sharded, channel);
+  held->add({.kind = sharded ? kShardMessage : kMessage,
+             .is_for_node = scope == PubSub::Scope::kNode,
+             .name = std::string(channel),
+             .text = std::string(message)});
+  return uses_.pubsub.count_receivers(scope, sharded, channel);
 }
 
 void Executor::run_script(commands::Context& context, const commands::ScriptCall& call) {

@@ -1,12 +1,11 @@
 // Eviction above maxmemory, over all workers. Near the memory limit, MemoryKeeper::evict_to() stands for
 // maxmemory.
 //
-// Memory is the node's, keys are a worker's. As in redis-server the best of a few random keys is evicted: every worker
-// publishes how good its best sampled key is, and evicts as long as no other published a better one; then it asks that
-// other, which samples anew. Nothing is locked: a worker is asked by a flag and a wake-up. Meanwhile writes are taken,
-// as by redis-server while its eviction runs over its time limit, until the node is above maxmemory by the slack, with
-// what is on its way to other workers counted as memory; from there on commands that need memory wait for the
-// evictions.
+// Memory is the node's, keys are a partition's. As in redis-server the best of a few random keys is evicted. Each
+// partition publishes how good its last sampled key was. If another one has published a better key, the worker samples
+// there too, and evicts the better of the two. If that partition is busy, it asks its keeper by a flag and a wake-up.
+// Meanwhile writes are taken, as by redis-server while its eviction runs over its time limit, until the node is above
+// maxmemory by the slack; from there on commands that need memory wait for the evictions.
 #include "node/runtime/worker/execution/eviction.h"
 
 #include <algorithm>
@@ -73,11 +72,11 @@ uint64_t most_while_marked(uint64_t maxmemory, const IntakeMark& mark) {
 
 }  // namespace
 
-size_t Eviction::evictable_keys() const {
+size_t Eviction::evictable_keys(const Eviction& place) const {
   using Policy = config::MaxmemoryPolicy;
   const Policy policy = worker_.config().maxmemory_policy;
   const bool all = policy == Policy::kAllkeysLru || policy == Policy::kAllkeysLfu || policy == Policy::kAllkeysRandom;
-  return databases_.sum([all](const store::Keyspace& keyspace) { return keyspace.evictable_keys(!all); });
+  return place.databases_.sum([all](const store::Keyspace& keyspace) { return keyspace.evictable_keys(!all); });
 }
 
 uint64_t Eviction::limit() const {
@@ -90,13 +89,10 @@ uint64_t Eviction::memory_limit_with_slack() const {
   return most + std::clamp(most / 64, kMinSlack, kMaxSlack);
 }
 
-uint64_t Eviction::bytes_under_way() const {
-  if (count_ == 1) return 0;
-  uint64_t handed = 0;
-  uint64_t taken = 0;
-  for (uint16_t i = 0; i < count_; ++i) handed += at_worker(i).handed_bytes_.value();
-  for (uint16_t i = 0; i < count_; ++i) taken += at_worker(i).taken_bytes_.value();
-  return handed - std::min(handed, taken);  // what was handed over and done between the two sums is in the second only
+void Eviction::share_room(uint64_t room) {
+  has_shares_ = true;
+  for (uint16_t i = 0; i < count_; ++i)
+    room_until_[i] = at_worker(i).databases_.sum(&store::Keyspace::used_bytes) + room / (2 * uint64_t{count_});
 }
 
 void Eviction::ask_to_evict() {
@@ -108,7 +104,7 @@ bool Eviction::ask_all_to_evict() {
   bool possible = false;
   for (uint16_t i = 0; i < count_; ++i) {
     Eviction& w = at_worker(i);
-    if (w.evictable_keys() == 0 && w.databases_.sum(&store::Keyspace::pending_frees) == 0) continue;
+    if (evictable_keys(w) == 0 && w.databases_.sum(&store::Keyspace::pending_frees) == 0) continue;
     possible = true;
     w.ask_to_evict();
   }
@@ -120,11 +116,11 @@ Eviction::Memory Eviction::ensure_memory() {
   if (most == kNoLimit) return Memory::kEnough;
   if (node_.memory_keeper.refuses_writes()) return Memory::kNone;
   const auto enough = [this](uint64_t used) {
-    return used + bytes_under_way() <= memory_limit_with_slack() ? Memory::kEnough : Memory::kWait;
+    return used <= memory_limit_with_slack() ? Memory::kEnough : Memory::kWait;
   };
   uint64_t used = node_.workers.data_memory();
-  if (const uint64_t coming = used + bytes_under_way(); coming <= most) {
-    room_until_ = own_bytes() + (most - coming) / (2 * uint64_t{count_});
+  if (used <= most) {
+    share_room(most - used);
     return Memory::kEnough;
   }
   if (node_.intake.is_marked()) {
@@ -137,7 +133,6 @@ Eviction::Memory Eviction::ensure_memory() {
     const bool fits = node_.workers.data_memory() <= most_while_marked(maxmemory, node_.intake.mark());
     return fits ? Memory::kEnough : Memory::kNone;
   }
-  if (used <= most) return enough(used);
   if (node_.pauses.holds(worker_.now(), true))
     return Memory::kEnough;  // nothing is evicted; who writes now is let through by the pause
   const auto policy = eviction_policy(worker_.config().maxmemory_policy);
@@ -145,69 +140,92 @@ Eviction::Memory Eviction::ensure_memory() {
     return bytes <= node_.memory_keeper.data_limit(worker_.config()) ? Memory::kEnough : Memory::kNone;
   };
   if (!policy) return without_eviction(used);
-  evict_here(*policy);
+  evict_in_held(*policy);
   used = node_.workers.data_memory();
   if (used <= limit()) return enough(used);
   if (!ask_all_to_evict()) return without_eviction(used);
   return enough(used) == Memory::kEnough ? Memory::kSoon : Memory::kWait;
 }
 
-// Until the node is below maxmemory, this worker has no key that qualifies, another has a better one, or the stretch is
-// over.
-void Eviction::evict_here(store::EvictionPolicy policy) {
+// Until the node is below maxmemory, no key qualifies, a busy partition has a better one, or the stretch is over.
+void Eviction::evict_in_held(store::EvictionPolicy policy) {
+  HeldPartitions& held = worker_.held();
+  if (held.usable().empty() && !held.try_add(PartitionSet::of(worker_.index()))) return;
+  const auto rank = [this](const Eviction& place) {
+    return std::pair(place.score_.load(std::memory_order_relaxed), evictable_keys(place));
+  };
+  Eviction* first = nullptr;
+  held.for_each([&](const Partition& partition) {
+    Eviction& place = at_worker(partition.index);
+    if (first == nullptr || rank(place) > rank(*first)) first = &place;
+  });
   const uint64_t begin = nanos_now();
-  evict_until(policy, begin + stretch_nanos(worker_.config().maxmemory_eviction_tenacity));
+  evict_until(*first, policy, begin + stretch_nanos(worker_.config().maxmemory_eviction_tenacity));
   worker_.note_if_slow("eviction-cycle", nanos_now() - begin);
 }
 
-void Eviction::evict_until(store::EvictionPolicy policy, uint64_t end) {
+void Eviction::evict_until(Eviction& first, store::EvictionPolicy policy, uint64_t end) {
   // While clients wait for memory, a hand-over to another worker for each key would take too long.
   const size_t in_a_row = is_memory_short() ? kEvictedInARow : 1;
-  for (size_t evicted = 0;;) {
-    if (node_.workers.data_memory() <= limit()) return;
-    if (!databases_.free_step(kFreedAtOnce)) {
-      const auto victim = sample_victim(policy);
-      if (!victim || node_.locks.primary_lock() != 0) return;
-      if (node_.locks.is_held(victim->slot)) {
-        if (nanos_now() > end) return ask_to_evict();
-        continue;
+  const size_t samples = worker_.config().maxmemory_samples;
+  Eviction* place = &first;
+  for (size_t evicted = 0; node_.workers.data_memory() > limit();) {
+    if (!place->databases_.free_step(kFreedAtOnce)) {
+      std::optional<Victim> victim = place->sample_victim(policy, samples);
+      if (node_.locks.primary_lock() != 0) return;
+      Eviction* other = victim && count_ > 1 && evicted++ % in_a_row == 0
+                            ? better_place_to_evict(*place, policy, victim->score)
+                            : nullptr;
+      if (other != nullptr) {
+        if (!worker_.held().try_add(PartitionSet::of(other->worker_.index()))) return other->ask_to_evict();
+        std::optional<Victim> second = other->sample_victim(policy, samples);
+        if (second && (is_random(policy) || second->score > victim->score)) {
+          victim = std::move(second);
+          place = other;
+        }
       }
-      if (count_ > 1 && evicted++ % in_a_row == 0) {
-        if (Eviction* other = better_place_to_evict(policy, victim->score)) return other->ask_to_evict();
-      }
-      const std::string_view request[] = {worker_.config().lazyfree_lazy_eviction ? "UNLINK" : "DEL", victim->key};
-      const Executor::InDatabase selected(uses_.executor, victim->db);
-      databases_[victim->db].erase({victim->slot, victim->key});
-      uses_.executor.replicate(request);
-      uses_.executor.key_changed(victim->slot, victim->key, config::kNotifyEvicted, "evicted");
-      worker_.stats().evicted_keys.add();
+      if (!victim) return;
+      if (!node_.locks.is_held(victim->slot)) evict(*victim);
     }
-    if (nanos_now() > end) return ask_to_evict();
+    if (nanos_now() > end) return place->ask_to_evict();
   }
 }
 
-std::optional<Eviction::Victim> Eviction::sample_victim(store::EvictionPolicy policy) {
+void Eviction::evict(const Victim& victim) {
+  const std::string_view request[] = {worker_.config().lazyfree_lazy_eviction ? "UNLINK" : "DEL", victim.key};
+  const Executor::InDatabase selected(uses_.executor, victim.db);
+  worker_.partition_of(victim.slot).databases[victim.db].erase({victim.slot, victim.key});
+  uses_.executor.replicate(request);
+  uses_.executor.key_changed(victim.slot, victim.key, config::kNotifyEvicted, "evicted");
+  worker_.stats().evicted_keys.add();
+}
+
+std::optional<Eviction::Victim> Eviction::sample_victim(store::EvictionPolicy policy, size_t samples) {
   std::optional<Victim> victim;
+  // Idle times are whole seconds, so ties are common. The larger database gives way then.
+  std::pair<uint64_t, size_t> best;
   databases_.for_each([&](Database db, store::Keyspace& keyspace) {
-    auto candidate = keyspace.evict_candidate(policy, worker_.config().maxmemory_samples);
-    if (candidate && (!victim || candidate->score > victim->score)) victim = Victim{std::move(*candidate), db};
+    auto candidate = keyspace.evict_candidate(policy, samples);
+    if (!candidate || std::pair(candidate->score, keyspace.keys()) < best) return;
+    best = {candidate->score, keyspace.keys()};
+    victim = Victim{std::move(*candidate), db};
   });
   score_.store(victim ? victim->score + kNoVictim + 1 : kNoVictim, std::memory_order_relaxed);
   return victim;
 }
 
-// The worker with the best published key, if it is not this one, or one that has yet to publish; a random policy draws
+// The partition with the best published key, if it is not `place`, or one that has yet to publish; a random policy draws
 // any key of the node.
-Eviction* Eviction::better_place_to_evict(store::EvictionPolicy policy, uint64_t own_score) {
+Eviction* Eviction::better_place_to_evict(const Eviction& place, store::EvictionPolicy policy, uint64_t own_score) {
   if (is_random(policy)) {
     size_t total = 0;
-    for (uint16_t i = 0; i < count_; ++i) total += at_worker(i).evictable_keys();
+    for (uint16_t i = 0; i < count_; ++i) total += evictable_keys(at_worker(i));
     if (total == 0) return nullptr;
     uint64_t drawn = own_score % total;  // a random number under this policy
     for (uint16_t i = 0; i < count_; ++i) {
       Eviction& w = at_worker(i);
-      const size_t keys = w.evictable_keys();
-      if (drawn < keys) return &w == this ? nullptr : &w;
+      const size_t keys = evictable_keys(w);
+      if (drawn < keys) return &w == &place ? nullptr : &w;
       drawn -= keys;
     }
     return nullptr;
@@ -217,7 +235,7 @@ Eviction* Eviction::better_place_to_evict(store::EvictionPolicy policy, uint64_t
   for (uint16_t i = 0; i < count_; ++i) {
     Eviction& w = at_worker(i);
     const uint64_t score = w.score_.load(std::memory_order_relaxed);
-    if (&w == this || w.evictable_keys() == 0) continue;
+    if (&w == &place || evictable_keys(w) == 0) continue;
     if (score == kNoSample) return &w;
     if (score <= best_score) continue;
     best = &w;
@@ -230,7 +248,7 @@ void Eviction::evict_when_asked() {
   asked_.store(false);
   const auto policy = eviction_policy(worker_.config().maxmemory_policy);
   if (!policy || limit() == kNoLimit || !worker_.routes().is_primary || !node_.may_drop_keys(worker_.now())) return;
-  if (!worker_.view().lacks_valid_data()) evict_here(*policy);
+  if (!worker_.view().lacks_valid_data()) evict_in_held(*policy);
 }
 
 // The timer's part: evicts without a write, as after CONFIG SET maxmemory, and keeps the published score fresh when it
@@ -244,7 +262,7 @@ void Eviction::watch_memory() {
     return;
   }
   if (count_ == 1 || used < limit() - limit() / 8) return;
-  (void)sample_victim(*policy);
+  (void)sample_victim(*policy, worker_.config().maxmemory_samples);
 }
 
 bool Eviction::can_evict() const {
@@ -252,7 +270,7 @@ bool Eviction::can_evict() const {
       node_.loading() || node_.intake.is_marked() || worker_.view().lacks_valid_data())
     return false;
   for (uint16_t i = 0; i < count_; ++i) {
-    if (at_worker(i).evictable_keys() != 0) return true;
+    if (evictable_keys(at_worker(i)) != 0) return true;
   }
   return false;
 }
@@ -266,12 +284,9 @@ bool Eviction::delays_growth() {
 
 void Eviction::release_waiters() {
   const bool must_wait = limit() != kNoLimit && worker_.routes().is_primary && !node_.intake.is_marked() &&
-                         node_.workers.data_memory() + bytes_under_way() > memory_limit_with_slack();
-  if (must_wait) {
-    const bool evicting =
-        worker_.config().maxmemory_policy != config::MaxmemoryPolicy::kNoEviction && ask_all_to_evict();
-    if (evicting || bytes_under_way() > 0) return;
-  }
+                         node_.workers.data_memory() > memory_limit_with_slack();
+  if (must_wait && worker_.config().maxmemory_policy != config::MaxmemoryPolicy::kNoEviction && ask_all_to_evict())
+    return;
   for (const uint64_t id : std::exchange(waiters_, {})) {
     if (Connection* c = uses_.connections.find(id); c != nullptr && c->held() == Hold::kPaused) c->release();
   }

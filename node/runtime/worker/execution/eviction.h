@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "node/dataset/databases.h"
-#include "node/metrics/worker_stats.h"
 #include "node/runtime/worker/connection/connection_table.h"
 #include "node/runtime/worker/core/worker_state.h"
 #include "node/runtime/worker/execution/execute.h"
@@ -30,14 +29,19 @@ class Eviction : public PerWorker<Eviction> {
 
   // Before a command that needs memory.
   Memory ensure_memory();
-  // Whether ensure_memory() need not be asked: in this turn it found much room, and this worker has not used its share.
-  bool has_room() const { return own_bytes() < room_until_; }
-  void forget_room() { room_until_ = 0; }
+  // Whether ensure_memory() need not be asked: in this turn it found much room, and the slot's partition has not used
+  // its share.
+  bool has_room(Slot slot) const {
+    const Partition& partition = worker_.partition_of(slot);
+    return has_shares_ && partition.databases.sum(&store::Keyspace::used_bytes) < room_until_[partition.index];
+  }
+  void forget_room() { has_shares_ = false; }
   // Some worker found the node above maxmemory.
   bool is_asked() const { return asked_.load(); }
+  // These two need the worker's own partition.
   void evict_when_asked();
   void watch_memory();
-  // Whether some worker has keys that the policy lets it evict now.
+  // Whether some partition has keys that the policy lets it evict now.
   bool can_evict() const;
   // For data that grows without a command. True: it must wait for the evictions that this call has asked for.
   bool delays_growth();
@@ -48,28 +52,22 @@ class Eviction : public PerWorker<Eviction> {
   bool has_waiters() const { return !waiters_.empty(); }
   void release_waiters();
 
-  // Bytes of arguments sent to other workers, and of their tasks that are done here. What all sent and nobody has done
-  // yet may become memory.
-  void count_sent(size_t bytes) { handed_bytes_.add(bytes); }
-  void count_done(size_t bytes) { taken_bytes_.add(bytes); }
-  // Of all workers. Any thread.
-  uint64_t bytes_under_way() const;
-
  private:
   static constexpr uint64_t kNoSample = 0;
   static constexpr uint64_t kNoVictim = 1;
 
-  uint64_t own_bytes() const { return databases_.sum(&store::Keyspace::used_bytes) + handed_bytes_.value(); }
-  void evict_here(store::EvictionPolicy policy);
-  void evict_until(store::EvictionPolicy policy, uint64_t end);
+  void share_room(uint64_t room);
+  void evict_in_held(store::EvictionPolicy policy);
+  void evict_until(Eviction& first, store::EvictionPolicy policy, uint64_t end);
   void ask_to_evict();
   bool ask_all_to_evict();
-  Eviction* better_place_to_evict(store::EvictionPolicy policy, uint64_t own_score);
+  Eviction* better_place_to_evict(const Eviction& place, store::EvictionPolicy policy, uint64_t own_score);
   struct Victim : store::EvictionCandidate {
     Database db;
   };
-  std::optional<Victim> sample_victim(store::EvictionPolicy policy);
-  size_t evictable_keys() const;
+  std::optional<Victim> sample_victim(store::EvictionPolicy policy, size_t samples);
+  void evict(const Victim& victim);
+  size_t evictable_keys(const Eviction& place) const;
   uint64_t limit() const;
   uint64_t memory_limit_with_slack() const;
 
@@ -78,12 +76,11 @@ class Eviction : public PerWorker<Eviction> {
   const Uses uses_;
   dataset::Databases& databases_ = worker_.databases();
   const uint16_t count_ = node_.workers.size();  // of workers
-  uint64_t room_until_ = 0;                      // of own_bytes()
+  bool has_shares_ = false;
+  std::vector<uint64_t> room_until_ = std::vector<uint64_t>(count_);  // of each partition's used bytes
   std::vector<uint64_t> waiters_;
   std::atomic<bool> asked_{false};
-  metrics::Counter handed_bytes_;
-  metrics::Counter taken_bytes_;
-  // How good the best key of this worker's last sample is to evict: kNoSample, kNoVictim, or the score above these.
+  // How good the best key of this partition's last sample is to evict: kNoSample, kNoVictim, or the score above these.
   std::atomic<uint64_t> score_{kNoSample};
 };
 

@@ -82,13 +82,14 @@ bool Executor::execute(const CommandSpec& spec, std::span<const std::string_view
   const size_t log_mark = worker_.log_batch().size();
   resp::ReplyWriter writer(out, caller.resp);
   const InDatabase selected(*this, caller.db);
-  store::Keyspace& data =
-      spec.where == Where::kOwner ? worker_.data_owner(slot).databases()[caller.db] : worker_.databases()[Database()];
+  // Other handlers hold no partition, and leave the keyspace alone that they get.
+  const bool has_data = spec.where == Where::kOwner && (spec.plain || !commands::is_script_call(spec));
+  store::Keyspace& data = has_data ? worker_.partition_of(slot).databases[caller.db] : worker_.databases()[Database()];
   commands::Context context(args, spec, writer, data, slot, worker_.now(), worker_.config(), caller, session, commands_,
                             *this, worker_.routes().is_primary);
   const uint64_t outer = std::exchange(worker_.running().client, caller.origin());
   try {
-    RunningHandler running(spec, caller, out, data);
+    RunningHandler running(spec, caller, out, has_data ? &data : nullptr);
     if (caller.in_exec && must_not_grow(spec, caller)) [[unlikely]] {
       worker_.stats().memory_refusals.add();
       writer.error(kNoRoomToWrite);
@@ -112,6 +113,8 @@ bool Executor::execute(const CommandSpec& spec, std::span<const std::string_view
     writer.error(ReplicaGate::refusal_for(refused.feature));
   }
   worker_.running().client = outer;
+  if (worker_.running().must_repeat && !caller.in_exec) [[unlikely]]
+    return false;
   // A read that blocks counts too, since it does not run again at its timeout.
   if (caller.tracked && spec.has(commands::kReadonly)) [[unlikely]]
     uses_.tracker.remember_keys(spec, args, caller);
@@ -183,8 +186,8 @@ std::string_view Executor::apply(dataset::Source source, const commands::Command
     // As a replica, whatever the role: a key that has expired by now was alive when the command first ran.
     resp::ReplyWriter writer(apply_reply_, caller.resp);
     const InDatabase selected(*this, place.db);
-    commands::Context context(args, spec, writer, worker_.databases()[place.db], place.slot, worker_.now(),
-                              worker_.config(), caller, nullptr, commands_, *this, false);
+    commands::Context context(args, spec, writer, worker_.partition_of(place.slot).databases[place.db], place.slot,
+                              worker_.now(), worker_.config(), caller, nullptr, commands_, *this, false);
     spec.handler(context);
   }
   if (!apply_reply_.view().starts_with('-')) return {};

@@ -47,7 +47,7 @@ class Executor final : public commands::EffectSink {
 
   // Runs a handler here; its reply goes to `out`. Returns false when the reply was deferred. A reply that does not fit
   // the memory is an error, unless the caller can run the command again: then nothing has happened, the result is
-  // false, and `missing_room` has the reply's size.
+  // false, and `missing_room` has the reply's size. It is also false after RunningCommand::must_repeat.
   bool execute(const commands::CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
                const commands::Caller& caller, commands::Session* session, resp::Buffer& out,
                uint64_t* missing_room = nullptr);

@@ -20,11 +20,11 @@ class NodeChecks {
   // After node_refusal(): the command must wait until keys are evicted.
   bool waits_for_eviction() const { return memory_wait_; }
   // False if node_refusal() certainly takes such a command at once.
-  bool may_refuse(uint32_t flags) const {
+  bool may_refuse(uint32_t flags, Slot slot) const {
     const config::Config& config = worker_.config();
     if (!shard_refusal_.empty()) return true;
     const bool needs_memory = (flags & commands::kDenyOom) != 0 && (config.maxmemory != 0 || memory_limit() != 0);
-    if (needs_memory && !uses_.eviction.has_room()) return true;
+    if (needs_memory && !uses_.eviction.has_room(slot)) return true;
     if ((flags & commands::kWrite) != 0 &&
         (config.min_replicas_to_write != 0 || !disk_refusal_.empty() || !roster_refusal_.empty()))
       return true;

@@ -83,9 +83,10 @@ std::string_view OwnerSteps::carry_out(locks::LockId id, const std::function<Rul
     ruling = rule(state.participant);
     if (ruling.record && ruling.is_logged && !obstacle_to_log().empty()) return obstacle_to_log();
     if (lock == nullptr || ruling.writes == Ruling::Writes::kStay) return {};
-    const auto is_here = [this](Slot slot) { return node_.workers.owner_of(slot) == worker_.index(); };
-    if (!node_.exclusive.inside() && !std::ranges::all_of(lock->slots, is_here))
-      return "TRYAGAIN The lock has further slots now";
+    const auto is_held = [this](Slot slot) {
+      return worker_.held().has(PartitionSet::of(worker_.partition_index(slot)));
+    };
+    if (!std::ranges::all_of(lock->slots, is_held)) return "TRYAGAIN The lock has further slots now";
     if (ruling.writes == Ruling::Writes::kCommit) node_.locks.commit_times.note_commit(lock->slots, monotonic_now());
     if (lock->prepared) prepared = lock->prepared->writes;
     if (auto found = state.tentative.extract(id)) tentative = std::move(found.mapped());

@@ -45,14 +45,16 @@ uint32_t OwnerSteps::flags_of(const Part& part) {
   return commands::flags_of(part.need) | (logs ? commands::kMayReplicate : 0U);
 }
 
-void OwnerSteps::plan(const Part& part, bool has_keys, const std::function<void(uint16_t)>& needs) {
-  for (uint16_t i = 0; part.takes_primary_lock() && i < node_.workers.size(); ++i) needs(i);
-  if (node_.workers.size() == 1 || (has_keys && !part.ends_lock())) return;
-  node_.locks.with([&](locks::LockTable& table) {
+PartitionSet OwnerSteps::partitions_of(const Part& part, bool has_keys) {
+  if (part.takes_primary_lock() || node_.workers.size() == 1) return worker_.held().all();
+  if (has_keys && !part.ends_lock()) return {};
+  return node_.locks.with([&](locks::LockTable& table) {
+    PartitionSet partitions;
     const locks::Lock* lock = table.find(part.lock);
-    if (lock == nullptr) return;
+    if (lock == nullptr) return partitions;
     for (const Slot slot : std::span(lock->slots).first(part.ends_lock() ? lock->slots.size() : 1))
-      needs(node_.workers.owner_of(slot));
+      partitions |= PartitionSet::of(worker_.partition_index(slot));
+    return partitions;
   });
 }
 
@@ -164,7 +166,7 @@ void OwnerSteps::write_copies(const ExecJob& job, Database db, resp::ReplyWriter
   size_t room = is_memory_tight() ? kLargestCopy : kMostCopiedBytes;
   for (const std::string& key : keys) {
     const Slot slot = key_slot(key);
-    store::Keyspace& data = worker_.data_owner(slot).databases()[db];
+    store::Keyspace& data = worker_.partition_of(slot).databases[db];
     const store::Entry* entry = data.find({slot, key});
     if (entry == nullptr || data.memory_usage(*entry) > std::min(room, kLargestCopy)) {
       entry == nullptr ? reply.null() : reply.integer(0);

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "node/locks/participant.h"
-#include "node/runtime/worker/core/worker_message.h"
+#include "node/runtime/worker/core/exec_job.h"
 #include "node/runtime/worker/core/worker_state.h"
 #include "node/runtime/worker/execution/execute.h"
 #include "node/runtime/worker/execution/node_checks.h"
@@ -34,8 +34,8 @@ class OwnerSteps {
 
   // The flags that the step adds to those of its commands.
   uint32_t flags_of(const commands::Part& part);
-  // Calls `needs` with the workers that the step needs beside those of its keys.
-  void plan(const commands::Part& part, bool has_keys, const std::function<void(uint16_t)>& needs);
+  // The partitions that the step needs beside those of its keys.
+  PartitionSet partitions_of(const commands::Part& part, bool has_keys);
   // No unit of the log may be open. `run_queue` runs the commands and writes their reply to `out`.
   void execute(const ExecJob& job, const commands::Caller& caller, resp::Buffer& out,
                const std::function<void()>& run_queue);

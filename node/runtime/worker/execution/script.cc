@@ -1,12 +1,8 @@
-// Scripts on a worker: finding them, the rules that hold for the commands they call, and the data of other workers.
+// Scripts on a worker: finding them, the rules that hold for the commands they call, and the keys of other partitions.
 //
-// A script runs where its keys are, or where its connection is when it declares none. One that then touches a slot of
-// another worker takes the exclusive section in the middle of its turn: nothing has to be undone or run again, and
-// scripts that keep to themselves pay nothing. Only when two do so at the same moment must one give way (TRYAGAIN while
-// it has written nothing); since a script is remembered once it was seen doing so, and runs in the section from its
-// start from then on, that is rare. Scripts that were written for one server often use keys that they do not
-// declare. So where one primary has all slots, a new script of such a client runs in the section until it has shown
-// that it does not.
+// A script begins with the partitions of its declared keys, and takes further ones as it needs them. If one of these is
+// busy, waiting could end in a deadlock. So the script runs as a trial, which is then undone and runs again with all
+// partitions. The node remembers such a script, and begins its later runs with all partitions.
 #include <mutex>
 #include <shared_mutex>
 
@@ -27,11 +23,12 @@ thread_local BusyServer* busy_server = nullptr;
 
 namespace {
 
-constexpr std::string_view kAnotherReaches =
-    "TRYAGAIN Another script is using the keys of several workers at the moment";
+// A script that cannot be undone waits so long for a partition.
+constexpr std::chrono::seconds kLongestWait{1};
+constexpr std::string_view kKeysBusy = "TRYAGAIN Another script is using a key that this one has not declared";
 // Clients run a script again by themselves when they read TRYAGAIN.
-constexpr std::string_view kAnotherReachesLate =
-    "ERR Another script is using the keys of several workers at the moment; what this one wrote before stays";
+constexpr std::string_view kKeysBusyLate =
+    "ERR Another script is using a key that this one has not declared; what this one wrote before stays";
 
 constexpr std::string_view kUndeclaredLocked =
     "TRYAGAIN A transaction over several primaries holds a key that the script has not declared";
@@ -46,8 +43,10 @@ void put_error(resp::Buffer& reply, resp::Version version, std::string_view text
 
 void ScriptRunner::run_script(commands::Context& c, const ScriptCall& call) {
   const auto run = [&](uint32_t flags, scripting::Habits& habits, const auto& start) {
-    const bool is_trial = !c.caller.in_exec && c.caller.router && uses_.script_inspector.has_trials();
-    if (is_trial) uses_.trial.begin(LogBatch::Wrap::kIfSeveral);
+    const bool is_for_router = c.caller.router && uses_.script_inspector.has_trials();
+    const bool may_meet_others = !c.caller.from_primary && !worker_.held().has(worker_.held().all());
+    const bool is_trial = !c.caller.in_exec && (is_for_router || may_meet_others);
+    if (is_trial) uses_.trial.begin(LogBatch::Wrap::kIfSeveral, is_for_router);
     ScriptRun script(*this, c, call, flags, habits);
     script_reply_.clear();
     resp::ReplyWriter reply(script_reply_, c.reply.version());
@@ -175,7 +174,6 @@ void ScriptRun::note_undeclared(const Target& target) {
   if (!context_.caller.any_keys || context_.caller.reach != commands::Reach::kSlot || !target.slot) return;
   if (!call_.keys.empty() && target.slot == context_.slot && target.reach == commands::Reach::kSlot) return;
   habits_.note_undeclared_slot();
-  node_.note_far_script();
   if (!std::exchange(counted_cross_slot_, true)) worker_.stats().commands[context_.spec.id].cross_slot.add();
 }
 
@@ -262,11 +260,12 @@ void ScriptRun::call(std::span<const std::string_view> args, resp::Version versi
     const Target target = uses_.locator.find_target(caller, *spec, args);
     caller.reach = target.reach;
     note_undeclared(target);
-    const bool far = target.several_workers || (target.slot && node_.workers.owner_of(*target.slot) != worker_.index());
     Refusal refusal = from_primary_ ? Refusal() : target.refusal;
-    if (!refusal && far && !reach()) return refuse_here(reply, version, another_reaches());
-    if (holds_section_ && !alone.owns_lock()) alone.lock();
-    const bool owner_may_know_more = far && node_.routes.version() != worker_.routes_version();
+    if (!refusal && !take(uses_.locator.partitions_of(*spec, target)))
+      return refuse_here(reply, version, keys_are_busy());
+    const bool owner_may_know_more =
+        !refusal && target.slot && spec->where == Where::kOwner &&
+        worker_.partition_of(*target.slot).routes_version > worker_.routes_version();
     if (!refusal && (target.route_at_owner || owner_may_know_more) && !from_primary_) {
       refusal = uses_.locator.route_by_keys(caller, *spec, args);
     }
@@ -296,7 +295,8 @@ void ScriptRun::call(std::span<const std::string_view> args, resp::Version versi
   }
   const bool is_about_all = spec->scope == commands::Scope::kAllShards || spec->scope == commands::Scope::kOnePrimary;
   if (is_about_all && spec->has(commands::kWrite) && fail_trial()) return put_error(reply, version, kTrialFailed);
-  if (spec->where == Where::kExclusive && !reach()) return refuse_here(reply, version, another_reaches());
+  if (spec->keys.empty() && !(needs_section(*spec) ? take_section() : take(uses_.locator.partitions_of(*spec, {}))))
+    return refuse_here(reply, version, keys_are_busy());
   if (holds_section_ && !alone.owns_lock()) alone.lock();
   if (spec->has(commands::kWrite)) {
     if (busy_ && !busy_->begin_write()) return put_error(reply, version, "ERR " + std::string(busy_->kill_text()));
@@ -323,6 +323,7 @@ void ScriptRun::call(std::span<const std::string_view> args, resp::Version versi
 }
 
 bool ScriptRun::fail_trial() {
+  if (uses_.trial.has_failed()) return true;
   if (!uses_.trial.fail()) return false;
   habits_.note_spanning();
   return true;
@@ -333,16 +334,38 @@ void ScriptRun::refuse_here(resp::Buffer& reply, resp::Version version, std::str
   put_error(reply, version, error);
 }
 
-std::string_view ScriptRun::another_reaches() const {
-  return written_ ? kAnotherReachesLate : kAnotherReaches;
+// ---- other partitions ----
+
+std::string_view ScriptRun::keys_are_busy() const {
+  return written_ ? kKeysBusyLate : kKeysBusy;
 }
 
-bool ScriptRun::reach() {
-  if (node_.exclusive.inside()) return true;
-  habits_.note_undeclared_slot();
+bool ScriptRun::start_over() {
+  habits_.note_partition_conflict();
   node_.note_far_script();
-  if (!node_.exclusive.seize()) return false;
-  uses_.section.note_seized();
+  return uses_.trial.fail_for_partitions();
+}
+
+bool ScriptRun::take(PartitionSet needed) {
+  HeldPartitions& held = worker_.held();
+  if (held.has(needed)) return true;
+  const PartitionSet more = needed - held.usable();
+  bool is_ready = held.add_for_script(more, {});
+  if (is_ready) more.for_each(node_.workers.size(), [&](uint16_t i) { is_ready &= !held.at(i).is_unsettled(); });
+  if (!is_ready && start_over()) return false;
+  const bool has_all = held.has(more) || held.add_for_script(more, kLongestWait);
+  if (busy_) publish_partitions();
+  return has_all;
+}
+
+// No journal can undo such a command. Only one worker can hold all partitions, so no two take the section at once.
+bool ScriptRun::take_section() {
+  if (node_.exclusive.inside()) return true;
+  const PartitionSet all = worker_.held().all();
+  if (!worker_.held().has(all) && start_over()) return false;
+  if (!take(all)) return false;
+  node_.exclusive.seize();
+  uses_.unit_end.note_seized_section();
   if (busy_ && !holds_section_) {
     // The others, parked now, must answer their clients.
     node_.exclusive.resume();

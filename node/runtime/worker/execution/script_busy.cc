@@ -1,6 +1,5 @@
-// A script that runs for longer than busy-reply-threshold: from then on its worker looks after its clients between the
-// script's instructions, as redis-server does, and answers them -BUSY. Other workers go on; only when the script holds
-// the exclusive section do they answer -BUSY, too, while they are parked.
+// A script that takes long. After a millisecond its worker serves other clients between the script's instructions, as
+// far as they need other partitions. After busy-reply-threshold, the commands that would wait for the script get -BUSY.
 #include <utility>
 
 #include "node/base/clock.h"
@@ -9,6 +8,12 @@
 
 namespace guccho::runtime {
 
+namespace {
+
+constexpr uint64_t kLongScriptNanos = 1'000'000;
+
+}  // namespace
+
 std::string_view ScriptRun::interrupt() {
   if (node_.shutdown.is_ending()) {
     // Nothing of it is kept: what was not replicated as a whole is not replicated.
@@ -16,15 +21,22 @@ std::string_view ScriptRun::interrupt() {
     return "The server is shutting down";
   }
   if (uses_.trial.has_failed()) return kTrialFailed;
-  if (!busy_) {
-    const int64_t limit = worker_.config().busy_reply_threshold.count();
-    if (limit <= 0 || nanos_now() - started_ < static_cast<uint64_t>(limit) * 1'000'000) return {};
-    enter_busy();
-  }
-  if (busy_server != nullptr) busy_server->serve_while_busy(Millis(0));
-  if (!busy_->killed()) return {};
+  const uint64_t took = nanos_now() - started_;
+  const int64_t limit = worker_.config().busy_reply_threshold.count();
+  if (!busy_ && limit > 0 && took >= static_cast<uint64_t>(limit) * 1'000'000) enter_busy();
+  // Only a trial keeps its effects apart from those of other commands.
+  const bool only_answers = !uses_.trial.runs() || node_.workers.size() == 1 || node_.exclusive.inside();
+  if (busy_server != nullptr && (busy_ || (!only_answers && took >= kLongScriptNanos)))
+    busy_server->serve_beside_script({.is_on = true, .only_answers = only_answers, .busy = busy_}, Millis(0));
+  if (!busy_ || !busy_->killed()) return {};
   log::notice("{}", busy_->kill_text());
   return busy_->kill_text();
+}
+
+// A script without keys may come to use any of them.
+void ScriptRun::publish_partitions() {
+  const bool stops_node = call_.keys.empty() && busy_->stops_keyless;
+  busy_->partitions.store((stops_node ? worker_.held().all() : worker_.held().usable()).bits());
 }
 
 void ScriptRun::enter_busy() {
@@ -38,9 +50,11 @@ void ScriptRun::enter_busy() {
   busy_->command.assign(context_.args.begin(), context_.args.end());
   busy_->started = std::chrono::steady_clock::now() - std::chrono::nanoseconds(nanos_now() - started_);
   if (written_) busy_->begin_write();
+  // Clients that take this node for a redis-server learn of such a script by PING.
+  busy_->stops_keyless = context_.caller.any_keys && worker_.routes().has_one_primary;
+  publish_partitions();
   node_.busy_scripts.add(busy_);
-  // Replies of earlier commands of this turn may leave once the log has what those commands wrote.
-  worker_.append_finished_units();
+  node_.workers.wake_all();
   holds_section_ = node_.exclusive.inside();
   if (holds_section_) {
     node_.exclusive.set_serving(true);

@@ -18,11 +18,11 @@
 
 namespace guccho::runtime {
 
-// Answers the clients of a thread's worker while a script takes too long (nested_turn.h).
+// Serves the clients of a thread's worker while a script takes long (nested_turn.h).
 class BusyServer {
  public:
   virtual ~BusyServer() = default;
-  virtual void serve_while_busy(Millis timeout) = 0;
+  virtual void serve_beside_script(Nesting nesting, Millis timeout) = 0;
 };
 // Null on threads that are no worker's. In the exclusive section, the script may be another worker's.
 extern thread_local BusyServer* busy_server;
@@ -62,10 +62,15 @@ class ScriptRun final : public scripting::ScriptHost {
   bool is_stale() const;
   // Whether its caller takes this node for a server without slots.
   void note_undeclared(const Target& target);
-  // Takes the node for itself. False: another script is doing so.
-  bool reach();
-  // The error when that fails.
-  std::string_view another_reaches() const;
+  // Takes these partitions too. False: the script must not go on.
+  bool take(PartitionSet needed);
+  // Parks the other workers.
+  bool take_section();
+  // The script is undone if it can be, and runs again with all partitions.
+  bool start_over();
+  // The error when take() fails.
+  std::string_view keys_are_busy() const;
+  void publish_partitions();
   // Returns whether the run will be undone, so that no client sees its errors.
   bool fail_trial();
   // For a command that a span could run.

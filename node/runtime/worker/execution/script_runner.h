@@ -11,8 +11,8 @@
 #include "node/runtime/worker/execution/eviction.h"
 #include "node/runtime/worker/execution/execute.h"
 #include "node/runtime/worker/execution/node_checks.h"
-#include "node/runtime/worker/execution/section.h"
 #include "node/runtime/worker/execution/trial.h"
+#include "node/runtime/worker/execution/unit_end.h"
 #include "node/runtime/worker/lookup/locate.h"
 #include "node/runtime/worker/lookup/lock_gate.h"
 #include "node/runtime/worker/lookup/script_inspector.h"
@@ -30,7 +30,7 @@ class ScriptRunner final : public ScriptHandler {
     ScriptInspector& script_inspector;
     Locator& locator;
     LockGate& lock_gate;
-    SectionAccess& section;
+    UnitEnd& unit_end;
     Executor& executor;
     Eviction& eviction;
     NodeChecks& node_checks;

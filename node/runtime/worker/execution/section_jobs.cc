@@ -1,4 +1,4 @@
-// Queues jobs, and retries the commands that were refused the section.
+// Queues jobs, and keeps those that a pause or a lock holds back.
 #include "node/runtime/worker/execution/section_jobs.h"
 
 #include "node/base/clock.h"
@@ -21,9 +21,11 @@ void SectionJobs::request(SectionJob job) {
       uses_.connections.release_later(job.client_id);
     } else {
       worker_.clock().command_start = nanos_now();
+      uses_.unit_end.finish_everywhere();
       job.run(*connection);
       uses_.unit_end.finish_everywhere();
       worker_.append_finished_units();
+      worker_.mailbox().flush();
     }
   });
 }
@@ -35,28 +37,6 @@ bool SectionJobs::is_paused(const SectionJob& job) const {
 void SectionJobs::release_paused() {
   for (SectionJob& job : std::exchange(paused_, {})) {
     is_paused(job) ? paused_.push_back(std::move(job)) : request(std::move(job));
-  }
-}
-
-bool SectionJobs::take_for(Connection& c) {
-  if (uses_.section.take()) return true;
-  c.hold(Hold::kExclusive);
-  section_waiters_.push_back(c.id);
-  return false;
-}
-
-bool SectionJobs::is_wanted() const {
-  return uses_.section.was_refused() || !section_waiters_.empty() ||
-         (uses_.blocking.has_deferred() && !node_.holds_writes(worker_.now()));
-}
-
-void SectionJobs::retry() {
-  // Beside a busy script the commands are dispatched again to be refused.
-  if (!uses_.section.take() && !node_.busy_scripts.any()) return;
-  if (!node_.holds_writes(worker_.now())) uses_.blocking.retry_deferred();
-  uses_.unit_end.finish();
-  for (const uint64_t id : std::exchange(section_waiters_, {})) {
-    if (Connection* c = uses_.connections.find(id)) c->release();
   }
 }
 

@@ -8,8 +8,6 @@
 #include "node/runtime/worker/connection/connection.h"
 #include "node/runtime/worker/connection/connection_table.h"
 #include "node/runtime/worker/core/worker_state.h"
-#include "node/runtime/worker/execution/blocking.h"
-#include "node/runtime/worker/execution/section.h"
 #include "node/runtime/worker/execution/unit_end.h"
 #include "node/runtime/worker/lookup/lock_gate.h"
 
@@ -28,8 +26,6 @@ class SectionJobs {
   struct Uses {
     LockGate& lock_gate;
     ConnectionTable& connections;
-    SectionAccess& section;
-    Blocking& blocking;
     UnitEnd& unit_end;
   };
   SectionJobs(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
@@ -39,19 +35,12 @@ class SectionJobs {
   // The jobs that a pause or a lock has held back try again.
   void release_paused();
 
-  // As SectionAccess::take(). False: the connection is held, and dispatched again in a later turn.
-  bool take_for(Connection& c);
-  // Whether retry() has work.
-  bool is_wanted() const;
-  void retry();
-
  private:
   bool is_paused(const SectionJob& job) const;
 
   WorkerState& worker_;
   NodeState& node_ = worker_.node();
   const Uses uses_;
-  std::vector<uint64_t> section_waiters_;  // connections
   std::vector<SectionJob> paused_;
 };
 

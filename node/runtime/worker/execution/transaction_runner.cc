@@ -9,15 +9,17 @@ namespace guccho::runtime {
 
 using commands::QueuedCommand;
 
-void TransactionRunner::execute_watch(const WatchJob& job, Database db, std::span<const std::string_view> keys) {
+void TransactionRunner::execute_watch(const std::shared_ptr<Watch>& watch, Database db,
+                                      std::span<const std::string_view> keys) {
   for (const std::string_view key : keys) {
     const Slot slot = key_slot(key);
-    WorkerState& owner = worker_.data_owner(slot);
-    const store::Entry* entry = owner.databases()[db].find({slot, key});
+    Partition& owner = worker_.partition_of(slot);
+    watch->slots.push_back(slot);
+    const store::Entry* entry = owner.databases[db].find({slot, key});
     const auto expiry = entry == nullptr ? std::nullopt : entry->expiry();
     const bool stale = expiry && worker_.now() > *expiry;
-    if (expiry && !stale) job.watch->note_expiry(*expiry);
-    owner.watches().add(key, job.watch, stale, db);
+    if (expiry && !stale) watch->note_expiry(*expiry);
+    owner.watches.add(key, watch, stale, db);
   }
 }
 
@@ -38,13 +40,15 @@ void TransactionRunner::execute_exec(const ExecJob& job, commands::Caller caller
   caller.in_exec = true;
   caller.may_block = false;
   const auto run = [&] { run_queue(job, caller, session, out); };
+  const bool is_for_router = uses_.script_inspector.has_trials(caller) && !job.watch;
+  const HeldPartitions& held = worker_.held();
   if (job.part.is_about_lock()) {
     uses_.owner_steps.execute(job, caller, out, run);
   } else if (job.part) {
     reply.ok();  // the watch holds
-  } else if (uses_.script_inspector.has_trials(caller) && !job.watch && has_script(job.queue) &&
-             can_be_undone(job.queue)) {
-    run_trial(job, caller, session, out);
+  } else if ((is_for_router || !held.has(held.all())) && has_script(job.queue) && can_be_undone(job.queue)) {
+    run_trial(job, caller, session, out, is_for_router);
+    if (worker_.running().must_repeat) return;
   } else {
     worker_.log_batch().begin_unit(LogBatch::Wrap::kAlways);
     run();
@@ -56,15 +60,15 @@ void TransactionRunner::execute_exec(const ExecJob& job, commands::Caller caller
 }
 
 void TransactionRunner::run_trial(const ExecJob& job, commands::Caller& caller, commands::Session* session,
-                                  resp::Buffer& out) {
+                                  resp::Buffer& out, bool is_for_router) {
   const size_t mark = out.size();
-  uses_.trial.begin(LogBatch::Wrap::kAlways);
+  uses_.trial.begin(LogBatch::Wrap::kAlways, is_for_router);
   run_queue(job, caller, session, out);
   if (uses_.trial.end(caller)) return;
   out.truncate(mark);
   if (uses_.trial.has_lacked_memory())
     return resp::ReplyWriter(out, caller.resp).error(exec_abort(scripting::kNoRoomForScript));
-  if (caller.router) return;
+  if (caller.router || worker_.running().must_repeat) return;
   std::string error(commands::kScriptSpans);
   const QueuedCommand& first = job.queue.front();
   if (job.queue.size() == 1 && caller.reach == commands::Reach::kSlot &&
@@ -98,8 +102,8 @@ void TransactionRunner::run_queue(const ExecJob& job, commands::Caller& caller, 
     last_reply = out.size();
     const QueuedCommand& q = job.queue[i];
     const std::vector<std::string_view> args = views_of(q);
-    // Beside its connection the user is asked now: the transaction itself may have changed it (AUTH).
-    std::string denial = job.denials.empty() ? "" : job.denials[i];
+    // The user is asked now: the transaction itself may have changed it (AUTH).
+    std::string denial;
     if (session != nullptr && !session->user->unrestricted()) {
       denial = exec_denial(*session, *session->user, *q.spec, args);
     }

@@ -1,9 +1,9 @@
-// Runs a transaction, or registers a watch, on the worker of its keys.
+// Runs a transaction, or registers a watch. The worker holds the partitions of their keys.
 #pragma once
 
 #include <vector>
 
-#include "node/runtime/worker/core/worker_message.h"
+#include "node/runtime/worker/core/exec_job.h"
 #include "node/runtime/worker/core/worker_state.h"
 #include "node/runtime/worker/execution/execute.h"
 #include "node/runtime/worker/execution/owner_steps.h"
@@ -24,11 +24,11 @@ class TransactionRunner {
 
   // Runs a whole transaction here.
   void execute_exec(const ExecJob& job, commands::Caller caller, commands::Session* session, resp::Buffer& out);
-  // Registers a client's watch on keys of this worker, or of any while the section is held.
-  void execute_watch(const WatchJob& job, Database db, std::span<const std::string_view> keys);
+  void execute_watch(const std::shared_ptr<Watch>& watch, Database db, std::span<const std::string_view> keys);
 
  private:
-  void run_trial(const ExecJob& job, commands::Caller& caller, commands::Session* session, resp::Buffer& out);
+  void run_trial(const ExecJob& job, commands::Caller& caller, commands::Session* session, resp::Buffer& out,
+                 bool is_for_router);
   void run_queue(const ExecJob& job, commands::Caller& caller, commands::Session* session, resp::Buffer& out);
 
   WorkerState& worker_;

@@ -18,7 +18,9 @@ bool can_be_undone(std::span<const commands::QueuedCommand> queue) {
   });
 }
 
-void Trial::begin(LogBatch::Wrap wrap) {
+void Trial::begin(LogBatch::Wrap wrap, bool is_for_router) {
+  is_for_router_ = is_for_router;
+  must_repeat_ = false;
   is_out_of_memory_ = worker_.routes().is_primary && uses_.eviction.ensure_memory() == Eviction::Memory::kNone;
   has_lacked_memory_ = false;
   worker_.log_batch().begin_unit(wrap);
@@ -27,7 +29,12 @@ void Trial::begin(LogBatch::Wrap wrap) {
 }
 
 bool Trial::fail() {
-  has_failed_ = runs() && !tentative_.journal.has_given_up();
+  has_failed_ |= runs() && is_for_router_ && !tentative_.journal.has_given_up();
+  return has_failed_;
+}
+
+bool Trial::fail_for_partitions() {
+  must_repeat_ = has_failed_ = runs() && !tentative_.journal.has_given_up();
   return has_failed_;
 }
 
@@ -41,7 +48,8 @@ bool Trial::end(const commands::Caller& caller) {
   if (has_failed_) {
     worker_.log_batch().empty_unit();
     worker_.node().undo(tentative_);
-    worker_.running().is_handed_back = caller.router && !has_lacked_memory_;
+    worker_.running().must_repeat = must_repeat_;
+    worker_.running().is_handed_back = caller.router && !has_lacked_memory_ && !must_repeat_;
   } else {
     uses_.executor.commit(tentative_);
   }

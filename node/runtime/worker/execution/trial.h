@@ -1,6 +1,8 @@
-// A *trial* is the run of a script at one of several primaries, without locks, for a client of a router port. A
-// transaction with scripts is one trial. If a script needs a key that is elsewhere or locked, the trial is undone, and
-// the client's router runs it again in a span.
+// A *trial* is a run of a script that can be undone. A transaction with scripts is one trial. It has two uses:
+//
+// - The script holds only some partitions. If it needs another one that is busy, it runs again with all of them.
+// - It runs at one of several primaries, without locks, for a client of a router port. If it needs a key that is
+//   elsewhere or locked, the client's router runs it again in a span.
 #pragma once
 
 #include <optional>
@@ -26,12 +28,14 @@ class Trial {
   Trial(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
   // It opens a unit of the log, so none may be open.
-  void begin(LogBatch::Wrap wrap);
+  void begin(LogBatch::Wrap wrap, bool is_for_router);
   bool runs() const { return scope_.has_value(); }
   // As of its beginning. An eviction within the trial could take a key of the journal.
   bool is_out_of_memory() const { return is_out_of_memory_; }
-  // Returns false if no trial runs, or if its journal did not fit.
+  // The router is to run it. Returns false if no trial runs for a router, or if its journal did not fit.
   bool fail();
+  // It is to run again with all partitions. Returns false if no trial runs, or if its journal did not fit.
+  bool fail_for_partitions();
   // A script has run out of memory. If the trial has written, it fails for good: a second run would only hold locks
   // longer.
   void fail_for_memory();
@@ -46,6 +50,8 @@ class Trial {
   const Uses uses_;
   Tentative tentative_{Tentative::Of::kTrial};
   std::optional<store::Journal::Scope> scope_;
+  bool is_for_router_ = false;
+  bool must_repeat_ = false;
   bool is_out_of_memory_ = false;
   bool has_failed_ = false;
   bool has_lacked_memory_ = false;

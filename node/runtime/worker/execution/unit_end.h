@@ -3,38 +3,39 @@
 
 #include "node/runtime/worker/core/worker_state.h"
 #include "node/runtime/worker/execution/blocking.h"
-#include "node/runtime/worker/execution/section.h"
 #include "node/runtime/worker/notify/invalidate.h"
 #include "node/runtime/worker/notify/publish.h"
 
 namespace guccho::runtime {
 
-class UnitEnd : public PerWorker<UnitEnd> {
+class UnitEnd {
  public:
   struct Uses {
     PubSub& pubsub;
     Tracker& tracker;
-    SectionAccess& section;
     Blocking& blocking;
   };
   UnitEnd(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
   void finish() {
-    if (uses_.section.is_seized() || has_unfinished()) [[unlikely]]
+    if (worker_.held().is_unsettled() || uses_.pubsub.has_own_messages() || worker_.tracking().pending ||
+        has_seized_section_) [[unlikely]] {
       finish_everywhere();
+    }
   }
-  // The same without the shortcut, which does not see the changes at other workers.
+  // The same without the shortcut, which sees only the changes of commands.
   void finish_everywhere();
+  // They are otherwise collected until the end of the turn.
+  void send_broadcasts() {
+    if (!worker_.only_answers()) uses_.tracker.send_broadcasts();
+  }
+  // A script has taken the exclusive section. The end of its unit releases it.
+  void note_seized_section() { has_seized_section_ = true; }
 
  private:
-  bool has_unfinished() const {
-    return worker_.blocked().has_ready() || uses_.pubsub.has_own_messages() || worker_.tracking().pending;
-  }
-  void finish_here();
-
   WorkerState& worker_;
-  NodeState& node_ = worker_.node();
   const Uses uses_;
+  bool has_seized_section_ = false;
 };
 
 }  // namespace guccho::runtime

@@ -72,14 +72,23 @@ Target Locator::find_target(const commands::Caller& caller, std::span<const comm
   return survey.target(writes);
 }
 
+PartitionSet Locator::partitions_of(const commands::CommandSpec& spec, const Target& target) const {
+  if (spec.where == commands::Where::kExclusive) return worker_.held().all();
+  if (spec.where == commands::Where::kHome && spec.role != commands::Role::kWatch) return {};
+  if (!target.partitions.empty() || commands::is_script_call(spec)) return target.partitions;
+  return PartitionSet::of(worker_.partition_index(target.slot.value_or(Slot())));
+}
+
 // The keys are of one slot.
 Refusal Locator::route_in_slot(const commands::Caller& caller, std::span<const std::string_view> keys, uint32_t flags) {
   const Slot slot = key_slot(keys.front());
-  WorkerState& owner = worker_.data_owner(slot);
-  const RouteTable& routes = owner.routes_version() > worker_.routes_version() ? owner.routes() : worker_.routes();
+  Partition& owner = worker_.partition_of(slot);
+  // A script may have waited for the partition, whose last holder knew newer routes.
+  const auto newer = owner.routes_version > worker_.routes_version() ? node_.routes.current().first : nullptr;
+  const RouteTable& routes = newer ? *newer : worker_.routes();
   if (routes.served.contains(slot)) return {};
   const cluster::SlotTable::Moving* moving = routes.view->slots->migration_of(slot);
-  if (owner.leaving().puts_off(slot) || (moving != nullptr && moving->in_doubt)) {
+  if (owner.leaving.puts_off(slot) || (moving != nullptr && moving->in_doubt)) {
     return Refusal::other(migration::kLeavingError);
   }
   routing::Query query{.slot = slot,
@@ -87,10 +96,10 @@ Refusal Locator::route_in_slot(const commands::Caller& caller, std::span<const s
                        .asking = caller.asking || (flags & commands::kAsking) != 0,
                        .readonly_connection = caller.readonly};
   for (const std::string_view key : keys) {
-    const bool here = owner.databases()[caller.db].find_live({slot, key}, worker_.now(), store::Touch::kNo) != nullptr;
+    const bool here = owner.databases[caller.db].find_live({slot, key}, worker_.now(), store::Touch::kNo) != nullptr;
     ++(here ? query.keys_present : query.keys_missing);
     query.multiple_keys |= key != keys.front();
-    if (owner.leaving().holds_back(key, here, has_effect(flags))) return Refusal::other(migration::kLeavingError);
+    if (owner.leaving.holds_back(key, here, has_effect(flags))) return Refusal::other(migration::kLeavingError);
   }
   const routing::Decision decision = routing::route(*routes.view, query);
   if (std::holds_alternative<routing::Ask>(decision)) worker_.stats().redirects_ask.add();

@@ -6,9 +6,9 @@
 #include <string_view>
 #include <vector>
 
+#include "node/runtime/worker/core/exec_job.h"
 #include "node/runtime/worker/core/refusal.h"
 #include "node/runtime/worker/core/target.h"
-#include "node/runtime/worker/core/worker_message.h"
 #include "node/runtime/worker/core/worker_state.h"
 #include "node/runtime/worker/lookup/script_inspector.h"
 
@@ -25,8 +25,10 @@ class Locator {
                      std::span<const std::string_view> args, std::optional<Slot> first_slot = {});
   Target find_target(const commands::Caller& caller, std::span<const commands::QueuedCommand> queue,
                      std::span<const commands::WatchedKey> watched);
-  // Why a command or a transaction may not run now that was let through earlier, or by other routes. Its keys must be
-  // this worker's, unless the section is held.
+  // The partitions that a command with this target needs when it begins.
+  PartitionSet partitions_of(const commands::CommandSpec& spec, const Target& target) const;
+  // Why a command or a transaction may not run now that was let through earlier, or by other routes. The worker must
+  // hold the partitions of its keys.
   Refusal recheck_route(const commands::CommandSpec& spec, std::span<const std::string_view> args,
                         const commands::Caller& caller);
   Refusal recheck_route(const ExecJob& job, const commands::Caller& caller);

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "node/locks/lock_table.h"
+#include "node/runtime/worker/core/exec_job.h"
 #include "node/runtime/worker/core/refusal.h"
-#include "node/runtime/worker/core/worker_message.h"
 #include "node/runtime/worker/core/worker_state.h"
 #include "node/runtime/worker/lookup/script_inspector.h"
 

@@ -51,14 +51,11 @@ bool ScriptInspector::may_write(const CommandSpec& spec, std::span<const std::st
   return has_effect(effective_flags(spec, args));
 }
 
-bool ScriptInspector::reaches_far(const commands::Caller& caller, commands::Reach reach, const CommandSpec& spec,
-                                  std::span<const std::string_view> args) {
-  if (node_.workers.size() == 1 || !commands::is_script_call(spec)) return false;
-  if (reach != commands::Reach::kSlot) return true;
-  const bool doubts_new = caller.any_keys && worker_.routes().has_one_primary;
-  if (!node_.has_far_scripts() && !doubts_new) return false;
+bool ScriptInspector::needs_all_partitions(const commands::Caller& caller, const CommandSpec& spec,
+                                           std::span<const std::string_view> args) {
+  if (!node_.has_far_scripts() || !commands::is_script_call(spec)) return false;
   const auto habits = habits_of(caller, spec, args);
-  return habits && (habits->uses_undeclared_slots() || (doubts_new && habits->is_new()));
+  return habits && habits->needs_all_partitions();
 }
 
 bool ScriptInspector::may_use_undeclared_keys(const commands::Caller& caller, const CommandSpec& spec,

@@ -21,9 +21,9 @@ class ScriptInspector {
   // The record's flags, for a script with those that its head adds or takes away.
   uint32_t effective_flags(const commands::CommandSpec& spec, std::span<const std::string_view> args);
   bool may_write(const commands::CommandSpec& spec, std::span<const std::string_view> args);
-  // Whether it is a script that may touch keys of other workers than that of its first key.
-  bool reaches_far(const commands::Caller& caller, commands::Reach reach, const commands::CommandSpec& spec,
-                   std::span<const std::string_view> args);
+  // Whether it is a script that was undone for a busy partition before.
+  bool needs_all_partitions(const commands::Caller& caller, const commands::CommandSpec& spec,
+                            std::span<const std::string_view> args);
   // Whether it is a script that may touch other slots than those of its keys.
   bool may_use_undeclared_keys(const commands::Caller& caller, const commands::CommandSpec& spec,
                                std::span<const std::string_view> args);

@@ -52,8 +52,9 @@ bool is_told_behind_replies(const Connection& c) {
   return c.router && !c.last_command->has(commands::kBlocking);
 }
 
-bool would_overtake_reply(const Connection* c) {
-  return c != nullptr && c->has_outstanding() && !is_told_behind_replies(*c);
+void count_readers(Partition& partition) {
+  partition.tracked_keys.set(partition.readers.size());
+  partition.tracked_items.set(partition.readers.items());
 }
 
 }  // namespace
@@ -104,36 +105,35 @@ void Tracker::remember_keys(const CommandSpec& spec, std::span<const std::string
 
 void Tracker::remember_key(std::string_view key, TrackingTable::Reader reader) {
   constexpr size_t kAlwaysTracked = 1024;
-  // Every worker has its share of the limit.
+  // Every partition has its share of the limit.
   const size_t workers = node_.workers.size();
   const uint64_t limit = worker_.config().tracking_table_max_keys;
   const uint64_t share = (limit + workers - 1) / workers;
-  Tracker& owner = at_worker(worker_.data_owner(key_slot(key)).index());
-  TrackingTable& table = owner.state_.table;
+  Partition& partition = worker_.partition_of(key_slot(key));
+  TrackingTable& table = partition.readers;
   table.add(key, reader);
   while ((limit != 0 && table.size() > share) || table.is_too_large(workers))
-    owner.invalidate_readers(table.any_key(), 0);
+    invalidate_readers(partition, table.any_key(), 0);
   // Near the memory limit, the table stops growing.
   if (table.size() > kAlwaysTracked && memory_pressure() != Pressure::kNone)
-    owner.invalidate_readers(table.any_key(), 0);
-  owner.state_.count();
+    invalidate_readers(partition, table.any_key(), 0);
+  count_readers(partition);
 }
 
-// The timer's part, for a limit that was lowered. While the node is above the limit, some worker is above its share.
+// The timer's part, for a limit that was lowered. While the node is above the limit, some partition is above its share.
 void Tracker::trim_table() {
   constexpr uint64_t kMostAtOnce = 4096;
   const uint64_t limit = worker_.config().tracking_table_max_keys;
   const uint64_t share = limit / node_.workers.size() + (worker_.index() < limit % node_.workers.size() ? 1 : 0);
-  TrackingTable& table = state_.table;
+  Partition& partition = worker_.partition();
+  TrackingTable& table = partition.readers;
   for (uint64_t i = 0; i < kMostAtOnce && table.is_too_large(node_.workers.size()); ++i)
-    invalidate_readers(table.any_key(), 0);
-  state_.count();
+    invalidate_readers(partition, table.any_key(), 0);
   if (limit == 0 || table.size() <= share) return;
   uint64_t total = 0;
-  for (uint16_t i = 0; i < node_.workers.size(); ++i) total += worker_.at_worker(i).tracking().key_count.value();
+  for (uint16_t i = 0; i < node_.workers.size(); ++i) total += worker_.held().at(i).tracked_keys.value();
   const uint64_t excess = std::min<uint64_t>({total - std::min(total, limit), table.size() - share, kMostAtOnce});
-  for (uint64_t i = 0; i < excess; ++i) invalidate_readers(table.any_key(), 0);
-  state_.count();
+  for (uint64_t i = 0; i < excess; ++i) invalidate_readers(partition, table.any_key(), 0);
 }
 
 BroadcastKeys& Tracker::changed_with(const std::string& prefix) {
@@ -143,8 +143,10 @@ BroadcastKeys& Tracker::changed_with(const std::string& prefix) {
 }
 
 // Relays ask for all keys, so the empty prefix reaches each of them.
-void Tracker::invalidate_readers(std::string_view key, uint64_t origin) {
-  for (const TrackingTable::Reader& r : state_.table.take(key)) {
+void Tracker::invalidate_readers(Partition& partition, std::string_view key, uint64_t origin) {
+  const TrackingTable::Readers readers = partition.readers.take(key);
+  if (!readers.empty()) count_readers(partition);
+  for (const TrackingTable::Reader& r : readers) {
     Invalidation invalidation{.client = r.client, .origin = origin, .key = std::string(key)};
     if (r.home == TrackingTable::Reader::kAtRouter) {
       changed_with("").for_routers.push_back(std::move(invalidation));
@@ -157,54 +159,30 @@ void Tracker::invalidate_readers(std::string_view key, uint64_t origin) {
   }
 }
 
-void Tracker::touch(std::string_view key, uint64_t origin) {
-  state_.pending |= node_.exclusive.inside();  // for deliver_in_section()
-  invalidate_readers(key, origin);
+void Tracker::touch(Partition& partition, std::string_view key, uint64_t origin) {
+  invalidate_readers(partition, key, origin);
   for (const auto& [prefix, counts] : state_.prefixes) {
     if (!key.starts_with(prefix)) continue;
     uint64_t& known = changed_with(prefix).keys.try_emplace(std::string(key), origin).first->second;
     if (known != origin) known = 0;
   }
-  state_.count();
 }
 
 void Tracker::all_keys_changed() {
-  state_.table.clear();
+  worker_.partition().readers.clear();
+  count_readers(worker_.partition());
   state_.changed.clear();
   state_.flushed = state_.pending = !state_.clients.empty();
-  state_.count();
 }
 
 // ---- telling ----
 
 void Tracker::deliver_own_invalidations() {
-  if (worker_.serves_busy()) return;  // the script is not over
   state_.pending = false;
   for (const Invalidation& i : std::exchange(state_.own, {})) deliver_invalidation(i);
-  if (node_.exclusive.inside()) deliver_in_section();
   if (!std::exchange(state_.flushed, false)) return;
   const std::vector<Connection*> all(state_.clients.begin(), state_.clients.end());
   for (Connection* c : all) send_invalidation(*c, {});
-}
-
-// A parked worker flushes its mailbox only after the writer has its reply, so the section's holder delivers for it.
-// A client that awaits a reply from another worker is left to the mailbox, since that reply may hold the old value.
-void Tracker::deliver_in_section() {
-  send_broadcasts();
-  for (uint16_t w = 0; w < node_.workers.size(); ++w) {
-    Tracker& home = at_worker(w);
-    WorkerMessage& mail = worker_.mailbox().to(w);
-    for (Invalidation& i : std::exchange(mail.invalidations, {})) {
-      if (would_overtake_reply(home.uses_.connections.find(i.client))) {
-        mail.invalidations.push_back(std::move(i));
-      } else {
-        home.deliver_invalidation(i);
-      }
-    }
-    const auto must_wait = [](const Connection* c) { return c->tracking->broadcast && would_overtake_reply(c); };
-    if (mail.broadcasts.empty() || std::ranges::any_of(home.state_.clients, must_wait)) continue;
-    for (const auto& broadcast : std::exchange(mail.broadcasts, {})) home.deliver_broadcast(*broadcast);
-  }
 }
 
 void Tracker::deliver_invalidation(const Invalidation& i) {

@@ -1,4 +1,4 @@
-// Client-side caching on one worker: it remembers the readers of its keys, and tells its own connections of changes.
+// Client-side caching on one worker: it remembers the readers of keys, and tells its own connections of changes.
 #pragma once
 
 #include <span>
@@ -25,12 +25,13 @@ class Tracker : public PerWorker<Tracker> {
   // The connection is gone or switched it off; other workers forget its prefixes in their next turn.
   void leave(Connection& c);
 
-  // ---- on the keys' worker ----
+  // ---- with the keys' partitions ----
   void remember_keys(const commands::CommandSpec& spec, std::span<const std::string_view> args,
                      const commands::Caller& caller);
   void remember_key(std::string_view key, TrackingTable::Reader reader);
+  bool is_wanted(const Partition& partition) const { return !partition.readers.empty() || !state_.prefixes.empty(); }
   // A key that somebody may have read was changed by a client, or by nobody (0).
-  void touch(std::string_view key, uint64_t origin);
+  void touch(Partition& partition, std::string_view key, uint64_t origin);
   // Inside the exclusive section.
   void all_keys_changed();
   void trim_table();
@@ -47,8 +48,7 @@ class Tracker : public PerWorker<Tracker> {
   void redirection_broke(uint64_t client, uint64_t to);
 
  private:
-  void invalidate_readers(std::string_view key, uint64_t origin);
-  void deliver_in_section();
+  void invalidate_readers(Partition& partition, std::string_view key, uint64_t origin);
   BroadcastKeys& changed_with(const std::string& prefix);
   // An invalidation of a connection on worker `of_worker` for one that lives here; no keys: all of them.
   void deliver_redirected(uint64_t to, uint64_t of, uint16_t of_worker, const std::vector<std::string>& keys);

@@ -193,9 +193,10 @@ uint64_t PubSub::publish(Scope scope, bool sharded, std::string_view channel, st
   return here + (sharded ? elsewhere : uses_.router->receivers_asked(worker_.running().client, channel).value_or(elsewhere));
 }
 
-uint64_t PubSub::count_receivers(bool sharded, std::string_view channel) {
+uint64_t PubSub::count_receivers(Scope scope, bool sharded, std::string_view channel) {
   receivers_.clear();
-  return subscribers_.receivers(sharded, channel, receivers_) + count_elsewhere(sharded, channel);
+  const uint64_t here = subscribers_.receivers(sharded, channel, receivers_);
+  return scope == Scope::kNode ? here : here + count_elsewhere(sharded, channel);
 }
 
 uint64_t PubSub::count_elsewhere(bool sharded, std::string_view channel) {
@@ -242,13 +243,12 @@ void PubSub::notify_key_event(uint32_t event_class, std::string_view event, std:
 // ---- delivering ----
 
 void PubSub::deliver_own_messages() {
-  if (worker_.serves_busy()) return;  // the script is not over
-  collect();  // those may have been answered before this unit began
+  worker_.mailbox().receive_published(collected_);  // those may have been answered before this unit began
   deliver_collected();
   deliver_all(own_messages_);
 }
 
-void PubSub::deliver_all(MessageInbox::Messages& messages) {
+void PubSub::deliver_all(PublishedMessages& messages) {
   for (const auto& message : std::exchange(messages, {})) deliver(*message);
 }
 

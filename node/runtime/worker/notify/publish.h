@@ -41,13 +41,12 @@ class PubSub {
     kCluster,  // it counts those of all nodes, and waits until these have the message
   };
   uint64_t publish(Scope scope, bool sharded, std::string_view channel, std::string_view message);
-  // Of all nodes.
-  uint64_t count_receivers(bool sharded, std::string_view channel);
+  uint64_t count_receivers(Scope scope, bool sharded, std::string_view channel);
   void notify_key_event(uint32_t event_class, std::string_view event, std::string_view key);
 
   // ---- delivering ----
-  // Takes the messages of other threads out of the inbox.
-  void collect() { worker_.mailbox().published().take(collected_); }
+  // The messages of other threads that were taken out of the mailbox.
+  PublishedMessages& collected() { return collected_; }
   void deliver_collected() {
     if (!collected_.empty()) deliver_all(collected_);
   }
@@ -65,7 +64,7 @@ class PubSub {
   uint64_t count_elsewhere(bool sharded, std::string_view channel);
   bool has_shard_peers() const;
   void change(Connection& c, commands::SubscriptionKind kind, std::string_view name, int64_t by);
-  void deliver_all(MessageInbox::Messages& messages);
+  void deliver_all(PublishedMessages& messages);
   void deliver(const PublishedMessage& message);
 
   WorkerState& worker_;
@@ -73,8 +72,8 @@ class PubSub {
   const Uses uses_;
   LocalSubscriptions subscriptions_;
   Relaxed<uint64_t> bytes_;
-  MessageInbox::Messages own_messages_;  // of the running unit, to our own subscribers
-  MessageInbox::Messages collected_;
+  PublishedMessages own_messages_;  // of the running unit, to our own subscribers
+  PublishedMessages collected_;
   DirectoryReader subscribers_{node_.directory};
   DirectoryReader relays_{node_.relay_directory};
   DirectoryReader remote_{node_.remote_directory};

@@ -20,6 +20,7 @@ class Expiry {
 
   // Due keys are left, so the next turn should take another step.
   bool has_more() const { return has_more_; }
+  bool is_due(uint64_t now) const { return has_more_ && now >= not_before_; }
   void begin_cycle() { has_more_ = true; }
   void step();
 

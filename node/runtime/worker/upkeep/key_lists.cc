@@ -2,6 +2,7 @@
 #include "node/runtime/worker/upkeep/key_lists.h"
 
 #include <chrono>
+#include <ranges>
 #include <span>
 #include <utility>
 
@@ -35,11 +36,13 @@ void KeyLists::search_next_database() {
 
 void KeyLists::publish(Millis elapsed) {
   hotkeys::Rankings lists = hot_keys_.tracker(worker_.index()).take_rates(elapsed);
+  // Other workers run commands on this partition too.
+  const hotkeys::Rankings of_node = hot_keys_.top(hotkeys::kMostListed);
   worker_.databases().for_each([&](Database database, store::Keyspace& keyspace) {
     if (keyspace.keys() == 0) return static_cast<void>(big_keys_.erase(database.value));
     hotkeys::BigKeys& big_keys = big_keys_[database.value];
-    for (const hotkeys::Ranking& hot : std::span(lists).first(hotkeys::kMemoryBytes)) {
-      for (const hotkeys::RankedKey& key : hot) {
+    for (const hotkeys::Rankings* rankings : {&std::as_const(lists), &of_node}) {
+      for (const hotkeys::RankedKey& key : std::span(*rankings).first(hotkeys::kMemoryBytes) | std::views::join) {
         if (key.database == database.value) big_keys.look_up(keyspace, key.name);
       }
     }

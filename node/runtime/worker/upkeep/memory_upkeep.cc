@@ -21,19 +21,20 @@ void MemoryUpkeep::turn() {
   const uint64_t now = nanos_now();
   if (now >= next_give_back_ && (pressure != Pressure::kNone || uses_.memory_gate.has_waiters())) {
     next_give_back_ = now + kGiveBackNanos;
-    give_back();
+    is_give_back_due_ = true;
+    worker_.partition().needs_keeper.store(true);
   }
   uses_.memory_gate.look_at_waiters(now);
 }
 
-void MemoryUpkeep::give_back() {
+void MemoryUpkeep::give_back_if_due() {
+  if (!std::exchange(is_give_back_due_, false)) return;
   for (const auto& keyspace : worker_.databases().all()) keyspace->allocator().release_free();
   if (!node_.loading()) uses_.eviction.watch_memory();
   uses_.defragmenter.watch_fragmentation();
 }
 
-void MemoryUpkeep::look_after_memory(bool once_a_second) {
-  const bool tight = is_memory_tight();
+void MemoryUpkeep::look_after_partition(bool once_a_second) {
   size_t largest = 0;
   for (const auto& keyspace : worker_.databases().all()) {
     if (once_a_second) keyspace->allocator().release_some();
@@ -41,15 +42,16 @@ void MemoryUpkeep::look_after_memory(bool once_a_second) {
     largest = std::max(largest, keyspace->allocator().mapped().largest(memory_limit() / 4));
   }
   largest_value_.set(largest);
-  if (tight || once_a_second) {
-    worker_.mailbox().free_spares();
-    worker_.log_batch().free_spare_room();
-  }
-  queue_bytes_.set(worker_.mailbox().bytes() + worker_.log_batch().memory() + uses_.held.bytes());
+  is_give_back_due_ |= memory_limit() != 0 && is_memory_tight();
+}
+
+void MemoryUpkeep::look_after_clients(bool once_a_second) {
+  const bool tight = is_memory_tight();
+  if (tight || once_a_second) worker_.log_batch().free_spare_room();
+  queue_bytes_.set(worker_.log_batch().memory());
   if (memory_limit() == 0) return;
   if (worker_.index() == 0)
     set_memory_at_rest({node_.memory_keeper.overhead() + node_.workers.data_memory(), uses_.eviction.can_evict()});
-  if (tight) give_back();
   MemoryKeeper::trim_own_heap();
   for (const auto& [id, c] : uses_.connections.all()) {
     if (tight || (once_a_second && worker_.now() - c->last_interaction > Millis(1000))) c->free_buffers();

@@ -21,18 +21,20 @@ std::unexpected<Error> ask_again(std::string_view reason) {
 }  // namespace
 
 void Searches::add(std::shared_ptr<ShardQuery> query) {
-  parts_.emplace_back().query = std::move(query);
+  arrived_.emplace_back().query = std::move(query);
+  has_work_ = true;
   longest_sleep_ = Millis(0);
 }
 
 void Searches::add_waiting(std::function<bool()> start) {
   waiting_.push_back(std::move(start));
+  has_work_ = true;
   ask_for_turn(Progress::kBlocked);
 }
 
 bool Searches::delays_purge_of(Slot slot) const {
-  return is_behind_ ||
-         std::ranges::any_of(parts_, [slot](const Part& part) { return part.query->order().slots.contains(slot); });
+  const auto reads_slot = [slot](const Part& part) { return part.query->order().slots.contains(slot); };
+  return is_behind_ || std::ranges::any_of(parts_, reads_slot) || std::ranges::any_of(arrived_, reads_slot);
 }
 
 bool Searches::has_all_keys_of(Slot slot) const {
@@ -107,7 +109,8 @@ Result<Progress> Searches::begin(Part& part) {
     return Progress::kBlocked;
   for (const cluster::SlotTable::Moving& leaving : worker_.view().slots->migrating) {
     if (!leaving.whole) return ask_again(fmt::format("Slot {} moves key by key", leaving.slot.value));
-    if (leaving.in_doubt || worker_.leaving().puts_off(leaving.slot)) return ask_again("The slots are changing");
+    if (leaving.in_doubt || worker_.partition().leaving.puts_off(leaving.slot))
+      return ask_again("The slots are changing");
   }
   if (order.slots != worker_.routes().owned) return ask_again("The slots are changing");
   if (order.catalog != catalog_) return ask_again("The index has changed");

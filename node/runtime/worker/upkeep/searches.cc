@@ -13,7 +13,7 @@ Searches::~Searches() {
 
 void Searches::before_change(const store::KeyRef& key) {
   indexes_.note(key);
-  if (indexes_.has_notes()) worker_.sleep_lock().note_work();
+  if (indexes_.has_notes()) worker_.partition().needs_keeper.store(true, std::memory_order_relaxed);
   if (!parts_.empty() && !has_all_keys_of(key.slot)) note_lost_keys(key.slot);
 }
 
@@ -115,8 +115,17 @@ indexer::IndexState Searches::state() const {
   return state;
 }
 
+bool Searches::is_active() const {
+  return generation_ != node_.search.generation() || !parts_.empty() || !arrived_.empty() || !waiting_.empty() ||
+         indexes_.has_work(worker_.now()) ||
+         (!indexes_.empty() && (keyspace_ != &worker_.databases()[Database()] || is_memory_tight()));
+}
+
 void Searches::turn() {
+  has_work_ = is_active();
+  if (!has_work_) return;
   longest_sleep_ = Millis::max();
+  parts_.splice(parts_.end(), arrived_);
   adopt_catalog();
   find_tentative_slots();
   if (std::ranges::any_of(parts_, [](const Part& part) { return !part.index; })) note_unapplied_writes();
@@ -125,6 +134,7 @@ void Searches::turn() {
   waiting_.remove_if([](const auto& start) { return start(); });
   if (!waiting_.empty()) ask_for_turn(search::Progress::kBlocked);
   run_parts();
+  has_work_ = is_active();
 }
 
 void Searches::periodic() {

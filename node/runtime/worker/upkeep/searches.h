@@ -1,4 +1,4 @@
-// A worker's indexes, and its part of each running query. Both get a bounded share of each turn.
+// The indexes of a partition, and its part of each running query. Both get a bounded share of each turn of its keeper.
 #pragma once
 
 #include <list>
@@ -22,19 +22,17 @@ class Searches final : private store::KeyObserver {
   Searches(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
   ~Searches() override;
 
+  // ---- on the keeper's thread ----
   void add(std::shared_ptr<ShardQuery> query);
   // For a question that waits for the memory to be parsed. Each turn calls `start`, until that returns true.
   void add_waiting(std::function<bool()> start);
-  // False while no index and no query has work, however many indexes there are.
-  bool is_active() const {
-    return generation_ != node_.search.generation() || !parts_.empty() || !waiting_.empty() ||
-           indexes_.has_work(worker_.now()) ||
-           (!indexes_.empty() && (keyspace_ != &worker_.databases()[Database()] || is_memory_tight()));
-  }
-  Millis longest_sleep() const {
-    return longest_sleep_ != Millis::max() && is_active() ? longest_sleep_ : Millis::max();
-  }
-  // After the log has the turn's writes. The output gate then holds an answer until the writes that it shows are safe.
+  // Whether turn() has work. A change of an indexed key sets Partition::needs_keeper instead.
+  bool wants_turn() const { return has_work_ || generation_ != node_.search.generation(); }
+  Millis longest_sleep() const { return has_work_ ? longest_sleep_ : Millis::max(); }
+
+  // ---- with the partition too ----
+  // It does nothing while no index and no query has work, however many indexes there are.
+  // The log has the turn's writes by then, so the output gate holds an answer until the writes that it shows are safe.
   void turn();
   void periodic();
   // The keys of a slot that has moved away stay while a query reads them. They also stay while the indexing is behind,
@@ -63,6 +61,7 @@ class Searches final : private store::KeyObserver {
   // ---- searches.cc ----
   void before_change(const store::KeyRef& key) override;
   void before_flush(Slot slot) override;
+  bool is_active() const;
   void adopt_catalog();
   void find_tentative_slots();
   void note_unapplied_writes();
@@ -88,7 +87,9 @@ class Searches final : private store::KeyObserver {
   indexer::IndexSet indexes_;
   IndexMemory memory_{worker_, uses_.eviction};
   std::list<std::function<bool()>> waiting_;
-  std::list<Part> parts_;  // in the order of their next steps
+  std::list<Part> arrived_;
+  std::list<Part> parts_;  // in the order of their next steps; the partition's holder reads them
+  bool has_work_ = false;
   bool is_behind_ = false;
   SlotSet tentative_;
   Millis longest_sleep_ = Millis::max();
