@@ -1,9 +1,9 @@
 // Helpers for codecs: the elements of a listpack, and the check that each name comes once.
 #pragma once
 
+#include <bit>
 #include <functional>
 #include <string_view>
-#include <unordered_set>
 #include <vector>
 
 #include "node/rdb/image.h"
@@ -12,11 +12,23 @@
 
 namespace guccho::rdb {
 
+// One array of hashes and places, since a node for each name would cost more than loading the value does.
 template <class Elements, class Name = std::identity>
 bool repeats_a_name(const Elements& elements, Name name = {}) {
-  std::unordered_set<std::string_view, store::NameHash> seen(elements.size());
-  for (const auto& element : elements) {
-    if (!seen.insert(std::invoke(name, element)).second) return true;
+  struct Cell {
+    uint32_t hash = 0;
+    uint32_t number = 0;  // of the element, from 1
+  };
+  const auto name_at = [&](size_t index) { return std::string_view(std::invoke(name, elements[index])); };
+  std::vector<Cell> cells(std::bit_ceil(2 * elements.size()));
+  for (size_t index = 0; index < elements.size(); ++index) {
+    const uint64_t hash = store::NameHash()(name_at(index));
+    const auto high = static_cast<uint32_t>(hash >> 32);
+    size_t at = hash & (cells.size() - 1);
+    for (; cells[at].number != 0; at = (at + 1) & (cells.size() - 1)) {
+      if (cells[at].hash == high && name_at(cells[at].number - 1) == name_at(index)) return true;
+    }
+    cells[at] = {high, static_cast<uint32_t>(index + 1)};
   }
   return false;
 }

@@ -219,7 +219,8 @@ void Node::keys_removed() {
 }
 
 uint64_t Node::next_random() {
-  return random_seed();
+  thread_local Rng generator(random_seed());
+  return generator.next();
 }
 
 Micros Node::wall_clock() {

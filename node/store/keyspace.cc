@@ -43,6 +43,7 @@ Keyspace::Keyspace(size_t worker, size_t workers)
       tables_(slot_count_),
       counters_(std::make_unique<Counters[]>(slot_count_)),
       group_keys_(slot_count_ / kSlotsPerGroup + 1),
+      group_expires_(group_keys_.size()),
       rng_(worker),
       slot_bounds_(slot_count_, TableCore::kNoBound) {}
 
@@ -121,6 +122,7 @@ SlotSet Keyspace::non_empty_slots() const {
 void Keyspace::count_expiry(Slot slot, size_t delta) {
   counters(slot).expires.add(delta);
   total_.expires.add(delta);
+  group_expires_[index_of(slot) / kSlotsPerGroup] += delta;
 }
 
 void Keyspace::count_feature(Slot slot, Feature feature, size_t delta) {
@@ -429,11 +431,10 @@ void Keyspace::for_each_in_slot(Slot slot, const Visit& visit) {
 size_t Keyspace::random_slot_index(bool with_expiry) {
   size_t place = rng_.below(with_expiry ? keys_with_expiry() : keys());
   size_t index = 0;
-  if (!with_expiry) {
-    for (size_t group = 0; place >= group_keys_[group]; ++group) {
-      place -= group_keys_[group];
-      index += kSlotsPerGroup;
-    }
+  const std::vector<size_t>& groups = with_expiry ? group_expires_ : group_keys_;
+  for (size_t group = 0; place >= groups[group]; ++group) {
+    place -= groups[group];
+    index += kSlotsPerGroup;
   }
   for (;; ++index) {
     const size_t here = (with_expiry ? counters_[index].expires : counters_[index].keys).get();

@@ -439,6 +439,7 @@ class Keyspace {
   std::unique_ptr<Counters[]> counters_;
   Counters total_;
   std::vector<size_t> group_keys_;
+  std::vector<size_t> group_expires_;
   std::span<char> incoming_;  // the block of an IncomingValue, until set_string() takes it
   AccessClock access_;
   Rng rng_;

@@ -61,9 +61,10 @@ void* TableCore::random(Rng& rng) const {
   // A place among those of the largest segment; taken when this segment has it and something is there. Segments hold
   // about the same number of items for each directory entry that names them, so all items are about as likely.
   constexpr unsigned kMaxTries = 4096;
+  const uint64_t least_buckets = directory_size() == 1 ? 1 : 16;
   for (unsigned tries = 0; tries < kMaxTries; ++tries) {
     const Segment& s = segment(rng.next());
-    const uint64_t place = rng.below(std::max<uint64_t>(s.bucket_count, 16) * Bucket::kItems);
+    const uint64_t place = rng.below(std::max<uint64_t>(s.bucket_count, least_buckets) * Bucket::kItems);
     const size_t bucket = place / Bucket::kItems;
     const auto i = static_cast<unsigned>(place % Bucket::kItems);
     if (bucket < s.bucket_count && i < s.buckets[bucket].size()) return s.buckets[bucket].item(i);

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "node/base/random.h"
 #include "node/commands/categories.h"
 #include "node/commands/help.h"
 #include "node/commands/host.h"
@@ -170,7 +171,7 @@ void acl_genpass(Context& c) {
   const auto digits = static_cast<size_t>((bits + 3) / 4);
   while (password.size() < digits) {
     char block[17];
-    std::snprintf(block, sizeof block, "%016llx", static_cast<unsigned long long>(c.host.system.next_random()));
+    std::snprintf(block, sizeof block, "%016llx", static_cast<unsigned long long>(random_seed()));
     password += block;
   }
   c.reply.bulk(std::string_view(password).substr(0, digits));

@@ -6,9 +6,11 @@
 #include <bit>
 #include <cmath>
 #include <cstring>
+#include <functional>
 #include <limits>
 
 #include "node/base/murmur.h"
+#include "node/types/string/byte_kernels.h"
 
 namespace guccho::store {
 namespace {
@@ -98,17 +100,25 @@ struct Place {
   Run run;
 };
 
-std::optional<Place> find_run(std::string_view bytes, size_t index) {
-  Place p{.at = HyperLogLog::kHeader, .previous = HyperLogLog::kHeader, .first = 0, .run = {}};
-  while (p.at < bytes.size()) {
+constexpr Place kFirstPlace{.at = HyperLogLog::kHeader, .previous = HyperLogLog::kHeader, .first = 0, .run = {}};
+
+// It searches from `start` on, and moves that to the run before the result. No change of the result moves that run.
+std::optional<Place> find_run(std::string_view bytes, size_t index, Place& start) {
+  for (Place p = start; p.at < bytes.size();) {
     p.run = run_at(bytes, p.at);
     if (p.at + p.run.bytes > bytes.size()) return std::nullopt;
     if (index < p.first + p.run.length) return p;
+    start = p;
     p.previous = p.at;
     p.at += p.run.bytes;
     p.first += p.run.length;
   }
   return std::nullopt;
+}
+
+std::optional<Place> find_run(std::string_view bytes, size_t index) {
+  Place start = kFirstPlace;
+  return find_run(bytes, index, start);
 }
 
 // Joins neighbouring runs of one value, looking at five runs from `at` on: as far as Redis looks, so that the bytes are
@@ -127,6 +137,22 @@ void join_runs(std::string& bytes, size_t at) {
     }
     at += run.bytes;
   }
+}
+
+// False: the value must become dense, and is unchanged.
+bool raise_in_run(std::string& bytes, const Place& place, HyperLogLog::Effect effect, size_t max_sparse) {
+  if (effect.value > HyperLogLog::kMaxSparseValue) return false;
+  const size_t before = effect.index - place.first;
+  const size_t after = place.run.length - before - 1;
+  std::string runs;
+  append_run(runs, place.run.value, before);
+  append_val(runs, effect.value, 1);
+  append_run(runs, place.run.value, after);
+  const bool grows = runs.size() > place.run.bytes;
+  if (grows && bytes.size() + runs.size() - place.run.bytes > max_sparse) return false;
+  bytes.replace(place.at, place.run.bytes, runs);
+  join_runs(bytes, place.previous);
+  return true;
 }
 
 // ---- the estimate ----
@@ -217,24 +243,31 @@ void HyperLogLog::set_dense(std::span<char> bytes, Effect effect) {
 }
 
 bool HyperLogLog::raise(std::string& bytes, Effect effect, size_t max_sparse) {
-  if (!dense(bytes) && effect.value <= kMaxSparseValue) {
+  if (!dense(bytes)) {
     const std::optional<Place> place = find_run(bytes, effect.index);
     if (!place) return false;
-    const size_t before = effect.index - place->first;
-    const size_t after = place->run.length - before - 1;
-    std::string runs;
-    append_run(runs, place->run.value, before);
-    append_val(runs, effect.value, 1);
-    append_run(runs, place->run.value, after);
-    const bool grows = runs.size() > place->run.bytes;
-    if (!grows || bytes.size() + runs.size() - place->run.bytes <= max_sparse) {
-      bytes.replace(place->at, place->run.bytes, runs);
-      join_runs(bytes, place->previous);
-      return true;
-    }
+    if (raise_in_run(bytes, *place, effect, max_sparse)) return true;
   }
   if (!make_dense(bytes)) return false;
   dense_set(bytes, effect.index, effect.value);
+  return true;
+}
+
+bool HyperLogLog::raise_all(std::string& bytes, const Registers& registers, size_t max_sparse) {
+  const std::string_view all(reinterpret_cast<const char*>(registers.data()), registers.size());
+  Place start = kFirstPlace;
+  for (size_t index = 0; !dense(bytes); ++index) {
+    index += byte_kernels().count_leading(all.substr(index), 0);
+    if (index == kRegisters) return true;
+    const std::optional<Place> place = find_run(bytes, index, start);
+    if (!place) return false;
+    const Effect effect{static_cast<uint16_t>(index), registers[index]};
+    if (place->run.value < effect.value && !raise_in_run(bytes, *place, effect, max_sparse) && !make_dense(bytes))
+      return false;
+  }
+  Registers raised = registers;
+  byte_kernels().raise_to_packed(raised, std::string_view(bytes).substr(kHeader));
+  byte_kernels().pack(raised, std::span(bytes).subspan(kHeader));
   return true;
 }
 
@@ -258,24 +291,31 @@ bool HyperLogLog::merge(Registers& registers, std::string_view bytes) {
       }
     });
   }
-  for (size_t i = 0; i < kRegisters; ++i) registers[i] = std::max(registers[i], dense_get(bytes, i));
+  byte_kernels().raise_to_packed(registers, bytes.substr(kHeader));
   return true;
 }
 
 std::optional<uint64_t> HyperLogLog::count(std::string_view bytes) {
-  Counts counts{};
   if (dense(bytes)) {
-    for (size_t i = 0; i < kRegisters; ++i) ++counts[dense_get(bytes, i)];
-  } else if (!for_each_run(bytes,
-                           [&](size_t, const Run& run) { counts[run.value] += static_cast<uint32_t>(run.length); })) {
-    return std::nullopt;
+    Registers registers{};
+    byte_kernels().raise_to_packed(registers, bytes.substr(kHeader));
+    return count(registers);
   }
+  Counts counts{};
+  if (!for_each_run(bytes, [&](size_t, const Run& run) { counts[run.value] += static_cast<uint32_t>(run.length); }))
+    return std::nullopt;
   return estimate(counts);
 }
 
+// Neighbours are often equal. With a table for each of them, no increment waits for the one before.
 uint64_t HyperLogLog::count(const Registers& registers) {
+  std::array<Counts, 8> tables{};
+  for (size_t first = 0; first < kRegisters; first += tables.size()) {
+#pragma GCC unroll 8
+    for (size_t i = 0; i < tables.size(); ++i) ++tables[i][registers[first + i] & 63];
+  }
   Counts counts{};
-  for (const uint8_t value : registers) ++counts[value & 63];
+  for (const Counts& table : tables) std::ranges::transform(counts, table, counts.begin(), std::plus());
   return estimate(counts);
 }
 

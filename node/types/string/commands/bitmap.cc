@@ -10,6 +10,7 @@
 #include "node/commands/text.h"
 #include "node/config/directives.h"
 #include "node/store/keyspace.h"
+#include "node/types/string/byte_kernels.h"
 #include "node/types/string/commands/bits.h"
 #include "node/types/string/commands/handlers.h"
 #include "node/types/string/string_value.h"
@@ -32,6 +33,8 @@ std::optional<uint64_t> read_bit_offset(Context& c, std::string_view text, std::
 namespace handlers {
 namespace {
 
+using store::BitMerge;
+using store::byte_kernels;
 using store::Entry;
 using store::IntText;
 using store::KeyRef;
@@ -46,8 +49,7 @@ bool bit_at(std::string_view bytes, uint64_t bit) {
 
 // Bits from `first` to `last`, both included, both within the string.
 int64_t count_bits(std::string_view bytes, uint64_t first, uint64_t last) {
-  int64_t count = 0;
-  for (uint64_t i = first / 8; i <= last / 8; ++i) count += std::popcount(byte_at(bytes, i));
+  const auto count = static_cast<int64_t>(byte_kernels().count_ones(bytes.substr(first / 8, last / 8 - first / 8 + 1)));
   const uint8_t before = static_cast<uint8_t>(~(0xffu >> first % 8));      // bits of the first byte left of the range
   const uint8_t after = static_cast<uint8_t>((1u << (7 - last % 8)) - 1);  // bits of the last byte right of it
   return count - std::popcount(static_cast<uint8_t>(byte_at(bytes, first / 8) & before)) -
@@ -59,7 +61,7 @@ std::optional<uint64_t> find_bit(std::string_view bytes, bool value, uint64_t fi
   const uint8_t uninteresting = value ? 0x00 : 0xff;
   for (uint64_t bit = first; bit <= last;) {
     if (bit % 8 == 0 && byte_at(bytes, bit / 8) == uninteresting) {
-      bit += 8;
+      bit += 8 * byte_kernels().count_leading(bytes.substr(bit / 8, last / 8 - bit / 8 + 1), uninteresting);
     } else if (bit_at(bytes, bit) == value) {
       return bit;
     } else {
@@ -121,49 +123,54 @@ std::optional<Operation> operation_by_name(std::string_view name) {
 }
 
 // Shorter sources count as padded with zeros.
-template <class Merge>
-std::string fold_bytes(std::string out, std::span<const std::string_view> sources, Merge merge) {
+std::string fold_bytes(std::string out, std::span<const std::string_view> sources, BitMerge how) {
   for (const std::string_view other : sources) {
     const std::span<char> bytes(out);
-    for (size_t i = 0; i < other.size(); ++i) bytes[i] = static_cast<char>(merge(bytes[i], other[i]));
-    for (char& byte : bytes.subspan(other.size())) byte = static_cast<char>(merge(byte, '\0'));
+    byte_kernels().merge(how, bytes.first(other.size()), other);
+    if (how == BitMerge::kAnd || how == BitMerge::kSelect) std::ranges::fill(bytes.subspan(other.size()), '\0');
   }
   return out;
 }
 
 // `size` is that of the longest source.
 std::string combine_bits(Operation operation, std::span<const std::string_view> sources, size_t size) {
-  const auto zeros = [size] { return std::string(size, '\0'); };
-  const auto any_other = [&] { return fold_bytes(zeros(), sources.subspan(1), std::bit_or()); };
-  const auto without = [](char a, char b) { return a & ~b; };
+  const auto fold_all = [size](std::span<const std::string_view> all, BitMerge how) {
+    std::string first;
+    first.reserve(size);
+    first.append(all.front()).resize(size);
+    return fold_bytes(std::move(first), all.subspan(1), how);
+  };
+  const auto first_with_others = [&](BitMerge how) {
+    return fold_bytes(fold_all(sources.subspan(1), BitMerge::kOr), sources.first(1), how);
+  };
   switch (operation) {
     case Operation::kAnd:
-      return fold_bytes(std::string(size, '\xff'), sources, std::bit_and());
+      return fold_all(sources, BitMerge::kAnd);
     case Operation::kOr:
-      return fold_bytes(zeros(), sources, std::bit_or());
+      return fold_all(sources, BitMerge::kOr);
     case Operation::kXor:
-      return fold_bytes(zeros(), sources, std::bit_xor());
+      return fold_all(sources, BitMerge::kXor);
     case Operation::kNot:
-      return fold_bytes(std::string(size, '\xff'), sources, without);
+      return fold_bytes(std::string(size, '\xff'), sources, BitMerge::kClear);
     case Operation::kDiff:
-      return fold_bytes(any_other(), sources.first(1), [](char others, char first) { return first & ~others; });
+      return first_with_others(BitMerge::kSelect);
     case Operation::kDiff1:
-      return fold_bytes(any_other(), sources.first(1), without);
+      return first_with_others(BitMerge::kClear);
     case Operation::kAndOr:
-      return fold_bytes(any_other(), sources.first(1), std::bit_and());
+      return first_with_others(BitMerge::kAnd);
     case Operation::kOne:
       break;
   }
-  std::string once = zeros();
-  std::string twice = zeros();
-  for (const std::string_view s : sources) {
-    for (size_t i = 0; i < s.size(); ++i) {
-      twice[i] |= static_cast<char>(once[i] & s[i]);
-      once[i] |= s[i];
-    }
+  std::string any(size, '\0');
+  std::string twice(size, '\0');
+  for (const std::string_view& source : sources) {
+    std::string again = any.substr(0, source.size());
+    byte_kernels().merge(BitMerge::kAnd, again, source);
+    byte_kernels().merge(BitMerge::kOr, std::span(twice).first(again.size()), again);
+    any = fold_bytes(std::move(any), {&source, 1}, BitMerge::kOr);
   }
-  const std::string_view repeated = twice;
-  return fold_bytes(std::move(once), {&repeated, 1}, without);
+  byte_kernels().merge(BitMerge::kClear, any, twice);
+  return any;
 }
 
 }  // namespace

@@ -188,11 +188,7 @@ void pfmerge(Context& c) {
   IntText scratch;
   std::string bytes = entry != nullptr ? std::string(store::string_bytes(*entry, scratch)) : HyperLogLog::empty();
   if (to_dense && !HyperLogLog::make_dense(bytes)) return c.reply.error(kDamaged);
-  for (size_t i = 0; i < HyperLogLog::kRegisters; ++i) {
-    const HyperLogLog::Effect effect{static_cast<uint16_t>(i), registers[i]};
-    if (effect.value == 0 || HyperLogLog::get(bytes, effect.index) >= effect.value) continue;
-    if (!HyperLogLog::raise(bytes, effect, c.config.hll_sparse_max_bytes)) return c.reply.error(kDamaged);
-  }
+  if (!HyperLogLog::raise_all(bytes, registers, c.config.hll_sparse_max_bytes)) return c.reply.error(kDamaged);
   HyperLogLog::invalidate(bytes);
   StringValue(c.data(key), key, entry).assign_text(bytes);
   if (entry == nullptr) c.created(key.bytes);

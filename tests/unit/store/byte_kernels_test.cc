@@ -1,0 +1,107 @@
+// Each kernel against a plain loop, for each instruction set of this processor, at odd lengths and offsets.
+#include "node/types/string/byte_kernels.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <bit>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "node/base/random.h"
+
+namespace guccho::store {
+namespace {
+
+class ByteKernelsTest : public ::testing::Test {
+ protected:
+  // The bytes end with their allocation, so that AddressSanitizer sees a read behind them.
+  std::span<char> random_bytes(size_t size) {
+    const size_t offset = random_.below(33);
+    std::vector<char>& block = blocks_.emplace_back(offset + size);
+    for (char& byte : block) byte = static_cast<char>(random_.next());
+    return std::span(block).subspan(offset);
+  }
+  static std::string_view text(std::span<const char> bytes) { return {bytes.data(), bytes.size()}; }
+  void for_each_case(const std::function<void(const ByteKernels&, size_t size)>& check) {
+    for (const ByteKernels& kernels : supported_byte_kernels()) {
+      for (size_t size = 0; size < 700 && !HasFailure(); ++size) {
+        SCOPED_TRACE(std::string(kernels.instruction_set) + ", size " + std::to_string(size));
+        check(kernels, size);
+        blocks_.clear();
+      }
+    }
+  }
+
+  Rng random_{1};
+  std::vector<std::vector<char>> blocks_;
+};
+
+TEST_F(ByteKernelsTest, CountOnes) {
+  for_each_case([&](const ByteKernels& kernels, size_t size) {
+    const std::span<char> bytes = random_bytes(size);
+    uint64_t expected = 0;
+    for (const char byte : bytes) expected += static_cast<uint64_t>(std::popcount(static_cast<uint8_t>(byte)));
+    EXPECT_EQ(kernels.count_ones(text(bytes)), expected);
+  });
+}
+
+TEST_F(ByteKernelsTest, CountLeading) {
+  for_each_case([&](const ByteKernels& kernels, size_t size) {
+    for (const char byte : {'\0', '\xff'}) {
+      const std::span<char> bytes = random_bytes(size);
+      std::ranges::fill(bytes, byte);
+      EXPECT_EQ(kernels.count_leading(text(bytes), static_cast<uint8_t>(byte)), size);
+      if (size == 0) continue;
+      const size_t other = random_.below(size);
+      bytes[other] = static_cast<char>(byte ^ (1 << random_.below(8)));
+      EXPECT_EQ(kernels.count_leading(text(bytes), static_cast<uint8_t>(byte)), other);
+    }
+  });
+}
+
+TEST_F(ByteKernelsTest, Merge) {
+  using Plain = int (*)(int result, int source);
+  const std::vector<std::pair<BitMerge, Plain>> merges = {{BitMerge::kAnd, [](int a, int b) { return a & b; }},
+                                                          {BitMerge::kOr, [](int a, int b) { return a | b; }},
+                                                          {BitMerge::kXor, [](int a, int b) { return a ^ b; }},
+                                                          {BitMerge::kClear, [](int a, int b) { return a & ~b; }},
+                                                          {BitMerge::kSelect, [](int a, int b) { return b & ~a; }}};
+  for_each_case([&](const ByteKernels& kernels, size_t size) {
+    for (const auto& [how, plain] : merges) {
+      const std::span<char> result = random_bytes(size);
+      const std::span<char> source = random_bytes(size);
+      std::string expected(size, '\0');
+      for (size_t i = 0; i < size; ++i)
+        expected[i] = static_cast<char>(plain(static_cast<uint8_t>(result[i]), static_cast<uint8_t>(source[i])));
+      kernels.merge(how, result, text(source));
+      EXPECT_EQ(text(result), expected);
+    }
+  });
+}
+
+TEST_F(ByteKernelsTest, RegistersOfSixBits) {
+  for_each_case([&](const ByteKernels& kernels, size_t size) {
+    const size_t count = size % 20 * 16;
+    const std::span<char> packed = random_bytes(count * 6 / 8);
+    std::vector<uint8_t> unpacked(count);
+    for (size_t bit = 0; bit < count * 6; ++bit)
+      unpacked[bit / 6] |=
+          static_cast<uint8_t>(((static_cast<uint8_t>(packed[bit / 8]) >> (bit % 8)) & 1) << (bit % 6));
+    std::vector<uint8_t> registers(count);
+    std::vector<uint8_t> expected(count);
+    for (size_t i = 0; i < count; ++i) {
+      registers[i] = static_cast<uint8_t>(random_.below(64));
+      expected[i] = std::max(registers[i], unpacked[i]);
+    }
+    kernels.raise_to_packed(registers, text(packed));
+    EXPECT_EQ(registers, expected);
+    const std::span<char> again = random_bytes(packed.size());
+    kernels.pack(unpacked, again);
+    EXPECT_EQ(text(again), text(packed));
+  });
+}
+
+}  // namespace
+}  // namespace guccho::store
