@@ -73,12 +73,13 @@ void PartitionLocks::publish(PartitionSet claims) {
   wanted_.store(claims.bits());
 }
 
-std::vector<PartitionLocks::Waiter*> PartitionLocks::grant_locks() {
+std::vector<PartitionLocks::Waiter*> PartitionLocks::grant_locks(const Waiter* awake) {
   const uint64_t now = nanos_now();
   const auto publish_queue = [&] {
     PartitionSet claims;
     uint64_t next_due = kNever;
     for (const Waiter* waiter : queue_) {
+      if (waiter->is_called) continue;
       if (waiter->due <= now) claims |= waiter->set;
       if (waiter->due > now) next_due = std::min(next_due, waiter->due);
     }
@@ -89,11 +90,17 @@ std::vector<PartitionLocks::Waiter*> PartitionLocks::grant_locks() {
   std::vector<Waiter*> served;
   PartitionSet claimed_by_older;
   for (Waiter* waiter : queue_) {
-    waiter->is_granted = !waiter->set.intersects(claimed_by_older) && grant(*waiter);
-    if (waiter->is_granted) served.push_back(waiter);
-    if (!waiter->is_granted && waiter->due <= now) claimed_by_older |= waiter->set;
+    if (waiter->is_called) continue;
+    const bool is_due = waiter->due <= now;
+    if (!waiter->set.intersects(claimed_by_older)) {
+      waiter->is_granted = (is_due || waiter == awake) && grant(*waiter);
+      waiter->is_called = !is_due && waiter != awake && held_of(waiter->set).empty();
+    }
+    if (waiter->is_granted || waiter->is_called) served.push_back(waiter);
+    if (!waiter->is_granted && is_due) claimed_by_older |= waiter->set;
   }
-  if (std::erase_if(queue_, [](const Waiter* waiter) { return waiter->is_granted; }) != 0) publish_queue();
+  std::erase_if(queue_, [](const Waiter* waiter) { return waiter->is_granted; });
+  if (!served.empty()) publish_queue();
   return served;
 }
 
@@ -113,21 +120,25 @@ void PartitionLocks::serve(PartitionSet released) {
 
 bool PartitionLocks::lock_within(uint16_t worker, PartitionSet set, Nanos grace, Nanos patience) {
   Waiter& me = waiters_[worker];
-  const auto serve_others = [this] {
-    for (Waiter* waiter : grant_locks()) waiter->granted.notify_one();
+  const auto serve_all = [&] {
+    me.is_called = false;
+    for (Waiter* waiter : grant_locks(&me)) waiter->granted.notify_one();
   };
+  const auto deadline = std::chrono::steady_clock::now() + patience;
   std::unique_lock lock(mutex_);
   me.set = set;
   me.due = nanos_now() + static_cast<uint64_t>(grace.count());
   me.is_granted = false;
   queue_.push_back(&me);
-  serve_others();
-  if (me.granted.wait_for(lock, patience, [&me] { return me.is_granted; })) return true;
-  // A holder of other locks may have released these before its long command, without serving anybody.
-  serve_others();
+  serve_all();
+  for (bool is_in_time = true; is_in_time && !me.is_granted;) {
+    is_in_time = me.granted.wait_until(lock, deadline, [&me] { return me.is_granted || me.is_called; });
+    // Also at the deadline: a holder may have released these locks before its long command, without serving anybody.
+    if (!me.is_granted) serve_all();
+  }
   if (me.is_granted) return true;
   std::erase(queue_, &me);
-  serve_others();
+  serve_all();
   return false;
 }
 

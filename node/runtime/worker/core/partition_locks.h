@@ -4,6 +4,8 @@
 //
 //   lock_within()  Its thread blocks for a bounded time. After a grace time it *claims* the locks: their holders give
 //                  them up after the running command, and nobody else takes them. The oldest waiter is served first.
+//                  Before that time a release only wakes it. Locks given to a thread that has no core yet would stop
+//                  those that have one, and these would then queue in turn.
 //   watch()        Its event loop goes on, and is woken when a lock is released. This is for a holder that takes long.
 //
 // Each wait of a thread has a deadline, so no cycle of waits can last.
@@ -68,6 +70,7 @@ class PartitionLocks {
     PartitionSet set;
     uint64_t due = 0;  // by nanos_now(): the end of its grace time
     bool is_granted = false;
+    bool is_called = false;  // it was woken to try again, and has not done so yet
     std::condition_variable granted;
     std::atomic<uint64_t> watched{0};
   };
@@ -79,7 +82,8 @@ class PartitionLocks {
   // `released` are the locks whose watchers are woken.
   void serve(PartitionSet released);
   // The next three need the mutex.
-  std::vector<Waiter*> grant_locks();
+  // Returns the waiters to wake. `awake` is the caller's own.
+  std::vector<Waiter*> grant_locks(const Waiter* awake = nullptr);
   bool grant(const Waiter& waiter);
   void publish(PartitionSet claims);
 
