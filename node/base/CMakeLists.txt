@@ -1,5 +1,5 @@
 guccho_library(guccho_base
-  SOURCES clock.cc crc.cc encoding.cc glob.cc intake_mark.cc log.cc memory_limit.cc memory_reservation.cc
+  SOURCES arena.cc clock.cc crc.cc encoding.cc glob.cc intake_mark.cc log.cc memory_limit.cc memory_reservation.cc
     pages.cc random.cc real.cc spelling.cc version.cc wakeup.cc words.cc
   DEPS fmt::fmt spdlog::spdlog)
 find_library(UTF8PROC_LIBRARY utf8proc REQUIRED)

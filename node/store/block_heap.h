@@ -9,8 +9,8 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "node/base/arena.h"
 #include "node/base/relaxed.h"
-#include "node/store/arena.h"
 
 namespace guccho::store {
 

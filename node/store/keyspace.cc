@@ -371,6 +371,7 @@ Entry* Keyspace::move_from(Keyspace& source, const KeyRef& from, const KeyRef& t
   moved->set_access(entry->access());
   note_fields(to, *moved);
   if (!stays) alloc_.borrow(source.alloc_, value_bytes);
+  if (moved->is_external() && moved->external().is_structure()) moved->external().structure()->change_allocator(alloc_);
   counters(to.slot).bytes.add(value_bytes);
   source.counters(from.slot).bytes.subtract(value_bytes);
   Charge charge(source, from.slot);

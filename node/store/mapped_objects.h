@@ -4,8 +4,8 @@
 #include <cstddef>
 #include <vector>
 
+#include "node/base/arena.h"
 #include "node/base/relaxed.h"
-#include "node/store/arena.h"
 
 namespace guccho::store {
 

@@ -59,7 +59,7 @@ class SlabAllocator {
   // Keeps the first min(old_size, new_size) bytes. Aligned to 8.
   void* reallocate(void* object, size_t old_size, size_t new_size);
 
-  // Objects of `lender` with these footprints in all are this allocator's from now on (arena.h). The caller has both.
+  // Objects of `lender` with these footprints in all are this allocator's from now on (base/arena.h). The caller has both.
   void borrow(SlabAllocator& lender, size_t bytes);
   // Whether borrowers have freed objects of this allocator. Any thread.
   bool has_returned() const { return !arena_->small_objects.empty() || !arena_->blocks.empty(); }

@@ -40,6 +40,9 @@ class Structure {
   // Offers each allocation to `move`, but not its own. Linear; called for structures of at most 1024 elements.
   virtual void defragment(const Move& move, SlabAllocator& alloc) = 0;
 
+  // The value has moved to the keyspace of `alloc`. Only a structure that remembers its allocator has work to do.
+  virtual void change_allocator(SlabAllocator& /*alloc*/) {}
+
   // The table in whose hash order a snapshot delivers the elements in parts, its items being what the kind's elements
   // are made of. Null: there is none; lists and streams come block by block.
   virtual const TableCore* element_table() const { return nullptr; }

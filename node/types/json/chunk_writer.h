@@ -63,8 +63,8 @@ class ChunkWriter {
 
   // Returns the place for its elements.
   char* add_chunk(size_t size, uint32_t count) {
-    auto* bytes = static_cast<char*>(memory_.slabs.allocate(size));
-    chunks_.push_back(new (memory_.slabs.allocate(sizeof(Chunk)))
+    auto* bytes = static_cast<char*>(memory_.slabs->allocate(size));
+    chunks_.push_back(new (memory_.slabs->allocate(sizeof(Chunk)))
                           Chunk{bytes, static_cast<uint32_t>(size), count, memory_.walk_number});
     ++memory_.chunks;
     return bytes;

@@ -17,8 +17,8 @@ void preserve_chunk(const TreeMemory& memory, Chunk& chunk) {
 
 void free_chunk(TreeMemory& memory, Chunk* chunk) {
   preserve_chunk(memory, *chunk);
-  memory.slabs.free(chunk->bytes, chunk->size);
-  memory.slabs.free(chunk, sizeof(Chunk));
+  memory.slabs->free(chunk->bytes, chunk->size);
+  memory.slabs->free(chunk, sizeof(Chunk));
   --memory.chunks;
 }
 
@@ -35,7 +35,7 @@ Container::Container(const TreeMemory& memory, Kind kind)
       kind_(kind) {}
 
 Container* Container::make(TreeMemory& memory, Value source) {
-  auto* made = new (memory.slabs.allocate(sizeof(Container))) Container(memory, source.kind());
+  auto* made = new (memory.slabs->allocate(sizeof(Container))) Container(memory, source.kind());
   ChunkWriter writer(memory, ChunkWriter::Fill::kWhole);
   writer.copy(source.children());
   made->replace_chunks(memory, 0, 0, writer.finish());
@@ -50,7 +50,7 @@ Container* Container::free_some(TreeMemory& memory, Container* list, size_t& bud
     if (container->chunks_.empty()) {
       list = container->next_to_free_;
       container->~Container();
-      memory.slabs.free(container, sizeof(Container));
+      memory.slabs->free(container, sizeof(Container));
       continue;
     }
     Chunk* chunk = container->chunks_.back();
@@ -142,10 +142,10 @@ bool Container::splice_within(TreeMemory& memory, Chunk& chunk, uint32_t positio
     names_.add(added.bytes, &chunk);
   }
   if (size != chunk.size) {
-    auto* bytes = static_cast<char*>(memory.slabs.allocate(size));
+    auto* bytes = static_cast<char*>(memory.slabs->allocate(size));
     copy_bytes(before, bytes);
     copy_bytes(after, bytes + size - after.size());
-    memory.slabs.free(std::exchange(chunk.bytes, bytes), std::exchange(chunk.size, static_cast<uint32_t>(size)));
+    memory.slabs->free(std::exchange(chunk.bytes, bytes), std::exchange(chunk.size, static_cast<uint32_t>(size)));
   }
   copy_bytes(added.bytes, chunk.bytes + before.size());
   if (std::exchange(chunk.count, count) != count) numbered_ = std::min(numbered_, chunk.index + 1);

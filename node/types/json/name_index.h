@@ -14,7 +14,7 @@ class NameIndex {
     Element member = {};           // its position counts from the chunk's start
   };
 
-  explicit NameIndex(store::SlabAllocator& slabs)
+  explicit NameIndex(store::SlabAllocator* const& slabs)
       : hashes_(SlabAdapter<uint32_t>{&slabs}), chunks_(SlabAdapter<const Chunk*>{&slabs}) {}
 
   Found find(std::string_view name) const;

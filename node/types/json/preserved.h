@@ -21,7 +21,7 @@ struct Preserved {
 
 // What all containers of one tree share.
 struct TreeMemory {
-  store::SlabAllocator& slabs;
+  store::SlabAllocator* slabs = nullptr;  // of the keyspace that has the document now
   size_t chunks = 0;
   // Null while no walk runs.
   Preserved* preserved = nullptr;

@@ -13,11 +13,11 @@ struct SlabAdapter {
   // NOLINTNEXTLINE(bugprone-sizeof-expression): the items may be pointers
   static constexpr size_t kItemBytes = sizeof(T);
 
-  T* allocate(size_t count) { return static_cast<T*>(slabs->allocate(count * kItemBytes)); }
-  void deallocate(T* items, size_t count) { slabs->free(static_cast<void*>(items), count * kItemBytes); }
+  T* allocate(size_t count) { return static_cast<T*>((*slabs)->allocate(count * kItemBytes)); }
+  void deallocate(T* items, size_t count) { (*slabs)->free(static_cast<void*>(items), count * kItemBytes); }
   bool operator==(const SlabAdapter&) const = default;
 
-  store::SlabAllocator* slabs;
+  store::SlabAllocator* const* slabs;  // TreeMemory::slabs
 };
 
 template <class T>

@@ -6,7 +6,7 @@
 namespace guccho::json {
 
 Tree::Tree(store::SlabAllocator& slabs, Value root)
-    : memory_{slabs},
+    : memory_{&slabs},
       left_to_free_(Container::make(memory_, root)),
       root_(left_to_free_->reference()),
       text_bytes_(text_size(root)) {}
@@ -27,7 +27,7 @@ void Tree::splice(Splice splice, Buffer& scratch) {
     splice.container = splice.container.subspan(1);
   }
   text_bytes_ += static_cast<size_t>(text_growth(inner.value.at(splice.container), splice));
-  const size_t used = memory_.slabs.used();
+  const size_t used = memory_.slabs->used();
   if (inner.value.chunked() != nullptr) {
     inner.value.chunked()->splice(memory_, splice.position, splice.removed, splice.added);
   } else {
@@ -37,7 +37,7 @@ void Tree::splice(Splice splice, Buffer& scratch) {
     pack_spliced(scratch, inner.value, splice);
     container->splice(memory_, inner.position, 1, {scratch.view(), 1});
   }
-  bytes_ += memory_.slabs.used() - used;
+  bytes_ += memory_.slabs->used() - used;
 }
 
 bool Tree::drain(size_t& budget, store::SlabAllocator& slabs) {

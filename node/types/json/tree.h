@@ -22,6 +22,7 @@ class Tree final : public store::Structure {
   Structure* copy(store::SlabAllocator& slabs) const override { return make(slabs, root()); }
   bool drain(size_t& budget, store::SlabAllocator& slabs) override;
   void defragment(const Move& move, store::SlabAllocator& /*slabs*/) override { root().chunked()->defragment(move); }
+  void change_allocator(store::SlabAllocator& slabs) override { memory_.slabs = &slabs; }
 
  private:
   Tree(store::SlabAllocator& slabs, Value root);

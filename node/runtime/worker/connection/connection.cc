@@ -27,6 +27,7 @@ void Connection::on_events(uint32_t events) {
   if ((events & EPOLLOUT) != 0) {
     if (socket.stream().wants_write() && replies.ready().empty() && !socket.input_ended()) requests.read_input();
     uses_.connections.schedule(*this);
+    if (hold_ == Hold::kPartition && !closing_) update_interest();
   }
   if ((events & EPOLLIN) != 0) {
     // Held: leave the bytes to the kernel, whose window then holds the client back.
@@ -89,8 +90,10 @@ void Connection::release() {
   if (!socket.watches_input()) update_interest();
 }
 
+// The output gate keeps the replies of a pipeline that waits for a partition. Its socket would be writable in each turn.
 void Connection::update_interest() {
-  socket.watch(reads(), durability.waiting == 0 ? !replies.ready().empty() : durability.cleared != 0);
+  const bool has_output = durability.waiting == 0 ? !replies.ready().empty() : durability.cleared != 0;
+  socket.watch(reads(), has_output && !(hold_ == Hold::kPartition && in_flush_list));
 }
 
 bool Connection::flush(size_t most) {

@@ -1,4 +1,4 @@
-// The memory that one SlabAllocator has mapped.
+// The memory that one allocator of the store has mapped.
 //
 // A value that moves to another keyspace keeps its objects where they are. That keyspace's allocator then *borrows*
 // them. When it frees one, it hands it back to the arena, whose own allocator reuses it later. A borrower keeps the
@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-namespace guccho::store {
+namespace guccho {
 
 class Arena {
  public:
@@ -45,7 +45,7 @@ class Arena {
   // ---- any thread ----
   static Arena& of(const void* object, size_t chunk_size);
 
-  // The objects that have a mapping of their own (mapped_objects.h).
+  // The objects that have a mapping of their own (store/mapped_objects.h).
   void add_mapping(const void* object, size_t length);
   void remove_mapping(const void* object);
   bool has_mapping(const void* object) const;
@@ -72,4 +72,4 @@ class Arena {
   std::multiset<size_t> lengths_;
 };
 
-}  // namespace guccho::store
+}  // namespace guccho

@@ -1,5 +1,5 @@
 // Chunks, mappings, and the objects that come back from other threads.
-#include "node/store/arena.h"
+#include "node/base/arena.h"
 
 #include <cstring>
 #include <iterator>
@@ -7,7 +7,7 @@
 
 #include "node/base/pages.h"
 
-namespace guccho::store {
+namespace guccho {
 
 void Arena::Returned::push(void* object) {
   void* next = pushed_.load(std::memory_order_relaxed);
@@ -65,4 +65,4 @@ size_t Arena::longest_mapping(size_t most) const {
   return above == lengths_.begin() ? 0 : *std::prev(above);
 }
 
-}  // namespace guccho::store
+}  // namespace guccho
