@@ -5,6 +5,8 @@
 #include <bit>
 #include <cstring>
 
+#include "node/base/byte_kernels.h"
+
 namespace guccho {
 namespace {
 
@@ -30,20 +32,11 @@ constexpr Crc16Tables make_crc16_tables() {
   return t;
 }
 
-constexpr uint64_t reflect64(uint64_t v) {
-  uint64_t r = 0;
-  for (int i = 0; i < 64; ++i) {
-    if ((v >> i) & 1) r |= uint64_t{1} << (63 - i);
-  }
-  return r;
-}
-
 constexpr Crc64Tables make_crc64_tables() {
-  constexpr uint64_t kPoly = reflect64(0xad93d23594c935a9ULL);
   Crc64Tables t{};
   for (uint64_t b = 0; b < 256; ++b) {
     uint64_t crc = b;
-    for (int bit = 0; bit < 8; ++bit) crc = (crc & 1) != 0 ? (crc >> 1) ^ kPoly : crc >> 1;
+    for (int bit = 0; bit < 8; ++bit) crc = (crc & 1) != 0 ? (crc >> 1) ^ kCrc64Polynomial : crc >> 1;
     t[0][b] = crc;
   }
   for (size_t k = 1; k < 8; ++k) {
@@ -55,29 +48,47 @@ constexpr Crc64Tables make_crc64_tables() {
 constexpr Crc16Tables kCrc16 = make_crc16_tables();
 constexpr Crc64Tables kCrc64 = make_crc64_tables();
 
+static_assert(std::endian::native == std::endian::little);
+
+uint64_t word_at(const char* at) {
+  uint64_t word = 0;
+  std::memcpy(&word, at, sizeof word);
+  return word;
+}
+
+uint16_t crc16_of_word(uint64_t word) {
+  return kCrc16[7][word & 0xff] ^ kCrc16[6][(word >> 8) & 0xff] ^ kCrc16[5][(word >> 16) & 0xff] ^
+         kCrc16[4][(word >> 24) & 0xff] ^ kCrc16[3][(word >> 32) & 0xff] ^ kCrc16[2][(word >> 40) & 0xff] ^
+         kCrc16[1][(word >> 48) & 0xff] ^ kCrc16[0][word >> 56];
+}
+
 }  // namespace
 
+// Zero bytes in front do not change this CRC. So the first word is padded, and no single bytes are left at the end.
 uint16_t crc16(std::string_view bytes) {
-  uint16_t crc = 0;
-  const auto* p = reinterpret_cast<const unsigned char*>(bytes.data());
-  size_t n = bytes.size();
-  for (; n >= 8; p += 8, n -= 8) {
-    crc = static_cast<uint16_t>(kCrc16[7][p[0] ^ (crc >> 8)] ^ kCrc16[6][p[1] ^ (crc & 0xff)] ^ kCrc16[5][p[2]] ^
-                                kCrc16[4][p[3]] ^ kCrc16[3][p[4]] ^ kCrc16[2][p[5]] ^ kCrc16[1][p[6]] ^
-                                kCrc16[0][p[7]]);
+  if (bytes.size() < 8) {
+    uint64_t word = 0;
+    for (const char byte : bytes) word = (word >> 8) | (uint64_t{static_cast<uint8_t>(byte)} << 56);
+    return crc16_of_word(word);
   }
-  for (; n > 0; ++p, --n) crc = static_cast<uint16_t>((crc << 8) ^ kCrc16[0][(crc >> 8) ^ *p]);
+  const size_t head = (bytes.size() - 1) % 8 + 1;
+  uint16_t crc = crc16_of_word(word_at(bytes.data()) << (64 - 8 * head));
+  for (size_t at = head; at < bytes.size(); at += 8) crc = crc16_of_word(word_at(&bytes[at]) ^ std::byteswap(crc));
   return crc;
 }
 
 uint64_t crc64(uint64_t crc, std::string_view bytes) {
-  static_assert(std::endian::native == std::endian::little);
+  constexpr size_t kBlock = sizeof(ByteKernels::CrcBlock);
+  if (bytes.size() >= 2 * kBlock && byte_kernels().fold_for_crc64 != nullptr) {
+    const size_t whole = bytes.size() / kBlock * kBlock;
+    const ByteKernels::CrcBlock folded = byte_kernels().fold_for_crc64(crc, bytes.substr(0, whole));
+    crc = crc64(0, {folded.data(), kBlock});
+    bytes.remove_prefix(whole);
+  }
   const char* p = bytes.data();
   size_t n = bytes.size();
   for (; n >= 8; p += 8, n -= 8) {
-    uint64_t word;
-    std::memcpy(&word, p, 8);
-    crc ^= word;
+    crc ^= word_at(p);
     crc = kCrc64[7][crc & 0xff] ^ kCrc64[6][(crc >> 8) & 0xff] ^ kCrc64[5][(crc >> 16) & 0xff] ^
           kCrc64[4][(crc >> 24) & 0xff] ^ kCrc64[3][(crc >> 32) & 0xff] ^ kCrc64[2][(crc >> 40) & 0xff] ^
           kCrc64[1][(crc >> 48) & 0xff] ^ kCrc64[0][crc >> 56];

@@ -6,6 +6,9 @@
 
 namespace guccho {
 
+// That of crc64(), with its bits in reverse order.
+inline constexpr uint64_t kCrc64Polynomial = 0x95ac9329ac4bc9b5;
+
 // CRC16-CCITT/XMODEM: polynomial 0x1021, initial value 0, no reflection. Redis Cluster specification, appendix A.
 uint16_t crc16(std::string_view bytes);
 

@@ -35,7 +35,9 @@ Character first_character(std::string_view text) {
 }
 
 std::string escape_bytes(std::string_view bytes, bool escape_controls) {
-  std::string out;
+  const auto plain_end = std::ranges::find_if(bytes, [](char byte) { return byte < ' ' || byte > '~'; });
+  std::string out(bytes.begin(), plain_end);
+  bytes.remove_prefix(out.size());
   while (!bytes.empty()) {
     const Character character = first_character(bytes);
     if (character.valid && !(escape_controls && character.is_control())) {

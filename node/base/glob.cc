@@ -50,6 +50,11 @@ bool match_one(std::string_view pattern, size_t& p, char text, bool ignore_case)
   return fold(pattern[p++], ignore_case) == c;
 }
 
+// Whether this byte of a pattern matches only itself.
+bool is_literal(char c, bool ignore_case) {
+  return !ignore_case && c != '*' && c != '?' && c != '[' && c != '\\';
+}
+
 }  // namespace
 
 bool glob_match(std::string_view pattern, std::string_view text, bool ignore_case) {
@@ -59,18 +64,21 @@ bool glob_match(std::string_view pattern, std::string_view text, bool ignore_cas
   size_t after_star = kNone;  // in the pattern
   size_t star_end = 0;        // in the text: where what the last star takes ends
   while (t < text.size()) {
-    if (p < pattern.size() && pattern[p] == '*') {
+    if (p < pattern.size() && is_literal(pattern[p], ignore_case)) {
+      if (pattern[p++] == text[t++]) continue;
+    } else if (p < pattern.size() && pattern[p] == '*') {
       after_star = ++p;
       star_end = t;
+      if (p == pattern.size()) return true;
       continue;
-    }
-    if (p < pattern.size() && match_one(pattern, p, text[t], ignore_case)) {
-      ++t;
+    } else if (p < pattern.size() && match_one(pattern, p, text[t++], ignore_case)) {
       continue;
     }
     if (after_star == kNone) return false;
     p = after_star;
-    t = ++star_end;
+    star_end = is_literal(pattern[p], ignore_case) ? text.find(pattern[p], star_end + 1) : star_end + 1;
+    if (star_end == kNone) return false;
+    t = star_end;
   }
   while (p < pattern.size() && pattern[p] == '*') ++p;
   return p == pattern.size();

@@ -1,11 +1,14 @@
 // Prints the registry as INFO and CLUSTER INFO.
 #include "node/metrics/info.h"
 
-#include <fmt/core.h>
-
 #include <algorithm>
 #include <array>
+#include <charconv>
+#include <limits>
+#include <map>
+#include <vector>
 
+#include "node/base/decimal.h"
 #include "node/base/encoding.h"
 #include "node/metrics/registry.h"
 
@@ -49,15 +52,23 @@ bool wanted(const Shown& shown, std::span<const std::string_view> sections) {
   });
 }
 
-std::string human(double bytes) {
-  constexpr std::string_view kUnits = "KMGTP";
-  if (bytes < 1024) return fmt::format("{:.0f}B", bytes);
-  size_t unit = 0;
-  for (bytes /= 1024; bytes >= 1024 && unit + 1 < kUnits.size(); ++unit) bytes /= 1024;
-  return fmt::format("{:.2f}{}", bytes, kUnits[unit]);
+// The longest number, and what follows it in its line.
+constexpr size_t kNumberRoom = std::numeric_limits<double>::max_exponent10 + 16;
+
+// These three return the end of their text.
+char* write_fixed(char* out, double value, int places, std::string_view unit = {}) {
+  return std::ranges::copy(unit, std::to_chars(out, out + kNumberRoom, value, std::chars_format::fixed, places).ptr).out;
 }
 
-std::string number(const Value& value, Format format) {
+char* write_human(char* out, double bytes) {
+  constexpr std::string_view kUnits = "KMGTP";
+  if (bytes < 1024) return write_fixed(out, bytes, 0, "B");
+  size_t unit = 0;
+  for (bytes /= 1024; bytes >= 1024 && unit + 1 < kUnits.size(); ++unit) bytes /= 1024;
+  return write_fixed(out, bytes, 2, kUnits.substr(unit, 1));
+}
+
+char* write_number(char* out, const Value& value, Format format) {
   const double as_double = std::visit(
       [](const auto& v) -> double {
         if constexpr (std::is_arithmetic_v<std::remove_cvref_t<decltype(v)>>) return static_cast<double>(v);
@@ -66,17 +77,17 @@ std::string number(const Value& value, Format format) {
       value);
   switch (format) {
     case Format::kSix:
-      return fmt::format("{:.6f}", as_double);
+      return write_fixed(out, as_double, 6);
     case Format::kPercent:
-      return fmt::format("{:.2f}%", as_double);
+      return write_fixed(out, as_double, 2, "%");
     case Format::kHuman:
-      return human(as_double);
+      return write_human(out, as_double);
     case Format::kPlain:
       break;
   }
-  if (const auto* u = std::get_if<uint64_t>(&value)) return std::to_string(*u);
-  if (const auto* i = std::get_if<int64_t>(&value)) return std::to_string(*i);
-  return fmt::format("{:.2f}", as_double);
+  if (const auto* u = std::get_if<uint64_t>(&value)) return write_decimal(out, *u);
+  if (const auto* i = std::get_if<int64_t>(&value)) return write_decimal(out, *i);
+  return write_fixed(out, as_double, 2);
 }
 
 // Clients choose some names and values: the first word of a script's error, the address of a replica. Readers split
@@ -95,12 +106,22 @@ void print_field(std::string& out, const Metric& metric, const Snapshot& snapsho
     return;
   }
   if (const auto* text = std::get_if<std::string>(&value)) return print_line(out, metric.field, *text);
-  out.append(metric.field).append(":").append(number(value, metric.format)).append("\r\n");
+  char rest[kNumberRoom];
+  rest[0] = ':';
+  char* end = write_number(rest + 1, value, metric.format);
+  *end++ = '\r';
+  *end++ = '\n';
+  out.append(metric.field).append(rest, static_cast<size_t>(end - rest));
 }
 
 void print_section(std::string& out, Section section, const Snapshot& snapshot) {
-  for (const Metric& metric : registry()) {
-    if (metric.section == section) print_field(out, metric, snapshot);
+  static const auto kBySection = [] {
+    std::map<Section, std::vector<const Metric*>> all;
+    for (const Metric& metric : registry()) all[metric.section].push_back(&metric);
+    return all;
+  }();
+  if (const auto found = kBySection.find(section); found != kBySection.end()) {
+    for (const Metric* metric : found->second) print_field(out, *metric, snapshot);
   }
 }
 
@@ -108,6 +129,7 @@ void print_section(std::string& out, Section section, const Snapshot& snapshot) 
 
 std::string info(const Snapshot& snapshot, std::span<const std::string_view> sections) {
   std::string out;
+  out.reserve(8192);
   for (const Shown& shown : kSections) {
     if (!wanted(shown, sections)) continue;
     if (!out.empty()) out += "\r\n";
@@ -115,6 +137,12 @@ std::string info(const Snapshot& snapshot, std::span<const std::string_view> sec
     print_section(out, shown.section, snapshot);
   }
   return out;
+}
+
+bool info_shows_commands(std::span<const std::string_view> sections) {
+  return std::ranges::any_of(kSections, [sections](const Shown& shown) {
+    return (shown.section == Section::kCommandstats || shown.section == Section::kLatencystats) && wanted(shown, sections);
+  });
 }
 
 std::string cluster_info(const Snapshot& snapshot) {

@@ -69,7 +69,7 @@ bool is_dump(std::string_view payload, bool may_be_later) {
          little_endian(payload.substr(checked.size())) == crc64(0, checked);
 }
 
-Result<Record> restore(std::string_view payload) {
+Result<Record> restore(std::string_view payload, Duplicates duplicates) {
   OneRecord sink;
   Reader reader(sink);
   if (Status s =
@@ -78,7 +78,7 @@ Result<Record> restore(std::string_view payload) {
     return std::unexpected(s.error());
   }
   if (!sink.get()) return fail("rdb: an empty collection");
-  if (const Image* image = sink.get()->image(); image != nullptr && image->has_duplicates())
+  if (const Image* image = sink.get()->image(); duplicates == Duplicates::kRefused && image != nullptr && image->has_duplicates())
     return fail("rdb: a field or a member twice");
   return std::move(*sink.get());
 }

@@ -23,7 +23,8 @@ bool is_dump(std::string_view payload, bool may_be_later = false);
 bool is_newer(std::string_view payload);
 
 // The value in a payload for which is_dump() holds, checked as untrusted input is, without a key and an expiry. What it
-// returns, load() takes.
-Result<Record> restore(std::string_view payload);
+// returns, load() takes. With kLeftToLoad, load() refuses a field or a member that comes twice, after it has erased the key.
+enum class Duplicates : bool { kRefused, kLeftToLoad };
+Result<Record> restore(std::string_view payload, Duplicates duplicates = Duplicates::kRefused);
 
 }  // namespace guccho::rdb

@@ -1,34 +1,22 @@
 // Helpers for codecs: the elements of a listpack, and the check that each name comes once.
 #pragma once
 
-#include <bit>
 #include <functional>
 #include <string_view>
 #include <vector>
 
 #include "node/rdb/image.h"
+#include "node/store/distinct_names.h"
 #include "node/store/listpack.h"
-#include "node/store/name_hash.h"
 
 namespace guccho::rdb {
 
-// One array of hashes and places, since a node for each name would cost more than loading the value does.
 template <class Elements, class Name = std::identity>
 bool repeats_a_name(const Elements& elements, Name name = {}) {
-  struct Cell {
-    uint32_t hash = 0;
-    uint32_t number = 0;  // of the element, from 1
-  };
   const auto name_at = [&](size_t index) { return std::string_view(std::invoke(name, elements[index])); };
-  std::vector<Cell> cells(std::bit_ceil(2 * elements.size()));
+  store::DistinctNames names(elements.size());
   for (size_t index = 0; index < elements.size(); ++index) {
-    const uint64_t hash = store::NameHash()(name_at(index));
-    const auto high = static_cast<uint32_t>(hash >> 32);
-    size_t at = hash & (cells.size() - 1);
-    for (; cells[at].number != 0; at = (at + 1) & (cells.size() - 1)) {
-      if (cells[at].hash == high && name_at(cells[at].number - 1) == name_at(index)) return true;
-    }
-    cells[at] = {high, static_cast<uint32_t>(index + 1)};
+    if (names.index_of(name_at(index), name_at) != index) return true;
   }
   return false;
 }
@@ -38,9 +26,10 @@ inline bool has_distinct_names(std::string_view listpack, size_t every) {
   const store::Listpack pack(listpack);
   std::vector<store::IntText> texts(pack.count() / every);
   std::vector<std::string_view> names;
+  names.reserve(texts.size());
   for (size_t at = pack.first(); at != store::Listpack::kEnd;) {
     names.push_back(pack.get(at).text(texts[names.size()]));
-    for (size_t i = 0; i < every; ++i) at = pack.next(at);
+    at = pack.skip(at, every);
   }
   return !repeats_a_name(names);
 }

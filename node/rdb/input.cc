@@ -46,6 +46,7 @@ std::string Input::string() {
 
 std::string Input::last_string() {
   if (decoded_ != nullptr) return std::move(*decoded_);
+  if (long_from_ == UINT64_MAX) return string();
   Input head(bytes_.substr(position_));
   const uint8_t first = head.u8();
   std::optional<uint64_t> packed_size;

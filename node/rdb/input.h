@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <cstring>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -39,7 +40,7 @@ class Input {
   uint64_t little_endian(size_t n) {
     uint64_t value = 0;
     const std::string_view b = take(n);
-    for (size_t i = 0; i < b.size(); ++i) value |= uint64_t{static_cast<uint8_t>(b[i])} << (8 * i);
+    if (!b.empty()) std::memcpy(&value, b.data(), n);
     return value;
   }
   uint64_t big_endian(size_t n) {
@@ -51,7 +52,10 @@ class Input {
     const auto shift = static_cast<unsigned>(64 - 8 * n);
     return static_cast<int64_t>(little_endian(n) << shift) >> shift;
   }
-  uint8_t u8() { return static_cast<uint8_t>(little_endian(1)); }
+  uint8_t u8() {
+    const std::string_view byte = take(1);
+    return byte.empty() ? 0 : static_cast<uint8_t>(byte[0]);
+  }
   // The next byte stays unread. Zero if there is none.
   uint8_t peek_u8() const { return whole() && position_ < bytes_.size() ? static_cast<uint8_t>(bytes_[position_]) : 0; }
   // A plain length; a special encoding is an error here.

@@ -39,6 +39,7 @@ Result<size_t> Reader::feed(std::string_view bytes) {
     return bytes.size() - left;
   }
   if (taken_ >= kCompactAt || left == 0) {
+    crc_ = crc_of_taken();
     buffer_.erase(0, taken_);
     taken_ = 0;
     if (buffer_.capacity() > kKeptBytes && left < kCompactAt) buffer_.shrink_to_fit();
@@ -86,9 +87,12 @@ void Reader::tell_tap(State before_step) {
   }
 }
 
+uint64_t Reader::crc_of_taken() const {
+  return crc64(crc_, std::string_view(buffer_).substr(0, taken_));
+}
+
 void Reader::pass(size_t bytes) {
   if (is_tapping_) tap_->value_bytes(std::string_view(buffer_).substr(taken_, bytes));
-  crc_ = crc64(crc_, std::string_view(buffer_).substr(taken_, bytes));
   taken_ += bytes;
   offset_ += bytes;
 }
@@ -283,6 +287,10 @@ Status Reader::read_count(Input& in) {
            : type_->shape == Shape::kTimedPairs ? State::kTimed
            : type_->shape == Shape::kTriples    ? State::kTriple
                                                 : State::kString;
+  // The count is not trusted: the bytes that have arrived bound it.
+  const size_t expected = in_parts_ ? 0 : std::min<uint64_t>(strings_left_, (buffer_.size() - taken_) / 4);
+  if (state_ == State::kString) parts_.strings.reserve(expected);
+  if (state_ == State::kScored) parts_.scored.reserve(expected);
   return count == 0 ? finish_value() : Status{};
 }
 
@@ -383,8 +391,8 @@ Status Reader::deliver() {
 Status Reader::read_checksum(Input& in) {
   const uint64_t stored = in.little_endian(8);
   if (in.short_of_bytes()) return {};
-  if (stored != 0 && stored != crc_) {
-    return fail(fmt::format("wrong checksum: {:016x} stored, {:016x} computed", stored, crc_));
+  if (const uint64_t computed = crc_of_taken(); stored != 0 && stored != computed) {
+    return fail(fmt::format("wrong checksum: {:016x} stored, {:016x} computed", stored, computed));
   }
   state_ = State::kDone;
   return {};

@@ -119,6 +119,7 @@ class Reader {
   Status read_unit(Input& in);
   // Moves on behind so many bytes of the buffer.
   void pass(size_t bytes);
+  uint64_t crc_of_taken() const;
   void tell_tap(State before_step);
   std::unexpected<Error> at_offset(const Error& error) const;
   Status read_header(Input& in);
@@ -160,7 +161,7 @@ class Reader {
   std::string buffer_;   // bytes not yet taken
   size_t taken_ = 0;     // of buffer_
   uint64_t offset_ = 0;  // of the stream, at taken_
-  uint64_t crc_ = 0;
+  uint64_t crc_ = 0;     // of the stream before buffer_
   int version_ = 0;
   std::string later_version_;  // the header, if it names a version after version_
 

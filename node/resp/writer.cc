@@ -1,29 +1,58 @@
 // Reply encoding.
 #include "node/resp/writer.h"
 
-#include <charconv>
+#include <array>
 #include <cstring>
 
+#include "node/base/decimal.h"
 #include "node/base/real.h"
 
 namespace guccho::resp {
 namespace {
 
+// The digits and the line end of each number below 100.
+constexpr auto kShortLines = [] {
+  std::array<std::array<char, 4>, 100> lines{};
+  for (char n = 0; n < 100; ++n) {
+    const auto ones = static_cast<char>('0' + n % 10);
+    lines[static_cast<size_t>(n)] = n < 10 ? std::array{ones, '\r', '\n', '\0'}
+                                           : std::array{static_cast<char>('0' + n / 10), ones, '\r', '\n'};
+  }
+  return lines;
+}();
+
+char* write_line_end(char* p) {
+  std::memcpy(p, "\r\n", 2);
+  return p + 2;
+}
+
 // "<type><number>\r\n" into p; returns its end. At most 23 bytes.
-char* write_number_line(char* p, char type, int64_t value) {
+[[gnu::always_inline]] inline char* write_number_line(char* p, char type, int64_t value) {
   *p++ = type;
-  p = std::to_chars(p, p + 20, value).ptr;
-  *p++ = '\r';
-  *p++ = '\n';
-  return p;
+  if (static_cast<uint64_t>(value) >= kShortLines.size()) return write_line_end(write_decimal(p, value));
+  std::memcpy(p, &kShortLines[static_cast<size_t>(value)], 4);
+  return p + 3 + (value >= 10);
+}
+
+// Two moves of N bytes, which may overlap, copy N to 2N bytes.
+template <size_t N>
+void copy_both_ends(std::string_view bytes, char* to) {
+  std::memcpy(to, bytes.data(), N);
+  std::memcpy(to + bytes.size() - N, bytes.data() + bytes.size() - N, N);
+}
+
+// Most elements are so short that a call of memcpy would cost more than the copy.
+[[gnu::always_inline]] inline void copy_element(std::string_view bytes, char* to) {
+  if (bytes.size() > 16) {
+    bytes.size() <= 32 ? copy_both_ends<16>(bytes, to) : void(std::memcpy(to, bytes.data(), bytes.size()));
+  } else if (bytes.size() >= 4) {
+    bytes.size() >= 8 ? copy_both_ends<8>(bytes, to) : copy_both_ends<4>(bytes, to);
+  } else if (!bytes.empty()) {
+    bytes.size() >= 2 ? copy_both_ends<2>(bytes, to) : copy_both_ends<1>(bytes, to);
+  }
 }
 
 constexpr size_t kNumberLine = 24;
-
-size_t copy_text(char (&out)[40], std::string_view text) {
-  std::memcpy(out, text.data(), text.size());
-  return text.size();
-}
 
 }  // namespace
 
@@ -57,17 +86,13 @@ void ReplyWriter::integer(int64_t value) {
 void ReplyWriter::bulk(std::string_view bytes) {
   char* p = out_->reserve(kNumberLine + bytes.size() + 2);
   char* q = write_number_line(p, '$', static_cast<int64_t>(bytes.size()));
-  if (!bytes.empty()) std::memcpy(q, bytes.data(), bytes.size());
-  q += bytes.size();
-  *q++ = '\r';
-  *q++ = '\n';
-  out_->commit(static_cast<size_t>(q - p));
+  copy_element(bytes, q);
+  out_->commit(static_cast<size_t>(write_line_end(q + bytes.size()) - p));
 }
 
 void ReplyWriter::bulk_integer(int64_t value) {
-  char digits[24];
-  const char* end = std::to_chars(digits, digits + sizeof digits, value).ptr;
-  bulk({digits, static_cast<size_t>(end - digits)});
+  char digits[kDecimalRoom];
+  bulk({digits, write_decimal(digits, value)});
 }
 
 void ReplyWriter::null() {
@@ -78,11 +103,11 @@ void ReplyWriter::null_array() {
 }
 
 void ReplyWriter::real(double value) {
-  char digits[40];
-  const size_t n = format_double(value, digits);
-  if (!resp3()) return bulk({digits, n});
+  RealText scratch;
+  const std::string_view digits = print_real(value, scratch);
+  if (!resp3()) return bulk(digits);
   out_->push_back(',');
-  out_->append({digits, n});
+  out_->append(digits);
   out_->append("\r\n");
 }
 
@@ -145,11 +170,6 @@ size_t request_bytes(std::span<const std::string_view> args) {
   size_t sum = head_bytes(args.size());
   for (const std::string_view a : args) sum += head_bytes(a.size()) + a.size() + 2;
   return sum;
-}
-
-size_t format_double(double value, char (&out)[40]) {
-  RealText scratch;
-  return copy_text(out, print_real(value, scratch));
 }
 
 }  // namespace guccho::resp

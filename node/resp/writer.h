@@ -64,7 +64,4 @@ inline constexpr std::string_view kExecRequest = "*1\r\n$4\r\nEXEC\r\n";
 // How many bytes append_request() would append.
 size_t request_bytes(std::span<const std::string_view> args);
 
-// How redis-server prints a double in a reply (base/real.h). Returns the length.
-size_t format_double(double value, char (&out)[40]);
-
 }  // namespace guccho::resp

@@ -22,7 +22,7 @@ Diagnostics::Diagnostics(Node& node, NodeState& state)
 // ---- statistics ----
 
 std::string Diagnostics::info(std::span<const std::string_view> sections, bool standalone) {
-  metrics::Snapshot snapshot = measure();
+  metrics::Snapshot snapshot = measure(metrics::info_shows_commands(sections));
   if (standalone) metrics::show_as_standalone(snapshot);
   return metrics::info(snapshot, sections);
 }
@@ -92,7 +92,7 @@ commands::CommandLatency Diagnostics::command_latency(const commands::CommandSpe
 // ---- memory ----
 
 commands::MemoryStatus Diagnostics::memory_status() const {
-  const metrics::Snapshot s = measure();
+  const metrics::Snapshot s = measure(/*with_commands=*/false);
   uint64_t dataset = 0;
   for (const store::Keyspace* k : state_.workers.keyspaces()) dataset += k->used_bytes();
   const uint64_t used = s.used_memory();

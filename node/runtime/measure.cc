@@ -9,6 +9,7 @@
 
 #include "node/base/clock.h"
 #include "node/base/version.h"
+#include "node/config/directives.h"
 #include "node/config/edit.h"
 #include "node/net/stream.h"
 #include "node/net/tls.h"
@@ -144,18 +145,21 @@ void Diagnostics::sample_statistics() {
   rates_.sample(monotonic_now(), totals);
 }
 
-metrics::Snapshot Diagnostics::measure() const {
+metrics::Snapshot Diagnostics::measure(bool with_commands) const {
   metrics::Snapshot s;
   const auto config = state_.config();
-  utsname os{};
-  uname(&os);
   const UnixMillis now = wall_now();
   s.server.version = release_version();
   s.server.redis_version = kRedisVersion;
   s.server.zone = config->availability_zone;
   s.pause = state_.pauses.measure(now);
   s.server.build_id = "guccho-" + s.server.version;
-  s.server.os = std::string(os.sysname) + " " + os.release + " " + os.machine;
+  static const std::string kSystem = [] {
+    utsname os{};
+    uname(&os);
+    return std::string(os.sysname) + " " + os.release + " " + os.machine;
+  }();
+  s.server.os = kSystem;
   s.server.gcc_version = __VERSION__;
   s.server.run_id = run_id_;
   s.server.executable = node_.options().executable;
@@ -179,15 +183,16 @@ metrics::Snapshot Diagnostics::measure() const {
   s.latency_tracking = config->latency_tracking;
   s.latency_percentiles = config->latency_tracking_info_percentiles;
 
-  for (const auto& w : state_.workers.all()) metrics::add_worker(s, w->stats(), command_names());
+  const std::vector<std::string> no_commands;
+  for (const auto& w : state_.workers.all()) metrics::add_worker(s, w->stats(), with_commands ? command_names() : no_commands);
   s.memory.startup = startup_memory_;
   s.memory.rss = resident_memory();
   s.memory.account = state_.memory_keeper.account();
   s.memory.maxmemory = config->maxmemory;
-  constexpr std::string_view kPolicy[] = {"maxmemory-policy"};
   s.server.search_indexes = state_.search.catalog()->contents().indexes.size();
   s.server.search_cursors = state_.search.cursors().size();
-  s.memory.maxmemory_policy = config::get(*config, kPolicy).front().second;
+  static const config::Directive& policy = *config::find_directive("maxmemory-policy");
+  s.memory.maxmemory_policy = policy.print(policy, *config);
   s.memory.total_system = static_cast<uint64_t>(sysconf(_SC_PHYS_PAGES)) * static_cast<uint64_t>(sysconf(_SC_PAGESIZE));
   s.memory.allocator = "guccho-slab";
   uint64_t held = state_.workers.size() * Worker::kBaseMemory;

@@ -20,6 +20,12 @@ constexpr size_t kWorthCollecting = size_t{4} << 20;
 constexpr size_t kWorthTrimming = size_t{16} << 20;
 // In a tight heap, a collection begins when the heap has this percentage of its live data.
 constexpr int kTightPause = 110;
+// The collector frees thousands of blocks at once, far more than malloc's fast lists hold.
+#ifdef __SANITIZE_ADDRESS__
+constexpr size_t kMostSpareBytes = 0;
+#else
+constexpr size_t kMostSpareBytes = size_t{256} << 10;
+#endif
 constexpr std::string_view kNoMemory = "not enough memory";
 
 std::atomic<uint64_t> all_heaps{0};
@@ -31,6 +37,11 @@ size_t footprint(size_t size) {
   return size == 0 ? 0 : std::max<size_t>(32, (size + 8 + 15) & ~size_t{15});
 }
 
+// A spare block must fit every size of its footprint.
+size_t usable(size_t size) {
+  return kMostSpareBytes == 0 ? size : footprint(size) - 8;
+}
+
 }  // namespace
 
 uint64_t script_memory() {
@@ -39,6 +50,7 @@ uint64_t script_memory() {
 
 Heap::~Heap() {
   std::free(scratch_);
+  free_spares();
   all_heaps.fetch_sub(published_, std::memory_order_relaxed);
   if (freed_ >= kWorthTrimming) trim();
 }
@@ -66,11 +78,11 @@ void* Heap::resize(void* block, size_t old_size, size_t size) {
   const size_t after = footprint(size);
   void* moved = nullptr;
   if (size == 0) {
-    std::free(block);
+    keep_or_free(block, old_size);
   } else if (size > old_size && size >= kLargeBlock) {
     moved = grow_large(block, old_size, size);
   } else if (size <= old_size || admits(after)) {
-    moved = block == nullptr ? std::malloc(size) : std::realloc(block, size);
+    moved = block == nullptr ? take_block(size) : std::realloc(block, usable(size));
   }
   if (size != 0 && moved == nullptr) return nullptr;
   used_ += after - before;
@@ -78,6 +90,28 @@ void* Heap::resize(void* block, size_t old_size, size_t size) {
   fresh_ += after;
   if (used_ > published_ + kPublishedWithin || used_ + kPublishedWithin < published_) publish();
   return moved;
+}
+
+void* Heap::take_block(size_t size) {
+  const size_t list = footprint(size) / 16;
+  if (list >= spares_.size() || spares_[list] == nullptr) return std::malloc(usable(size));
+  spare_bytes_ -= footprint(size);
+  return std::exchange(spares_[list], *static_cast<void**>(spares_[list]));
+}
+
+void Heap::keep_or_free(void* block, size_t size) {
+  const size_t list = footprint(size) / 16;
+  if (block == nullptr || list >= spares_.size() || spare_bytes_ + footprint(size) > kMostSpareBytes)
+    return std::free(block);
+  spare_bytes_ += footprint(size);
+  *static_cast<void**>(block) = std::exchange(spares_[list], block);
+}
+
+void Heap::free_spares() {
+  for (void*& first : spares_) {
+    while (first != nullptr) std::free(std::exchange(first, *static_cast<void**>(first)));
+  }
+  spare_bytes_ = 0;
 }
 
 // The question is for the whole size, since realloc may copy.
@@ -152,6 +186,7 @@ bool Heap::grant(size_t bytes) {
 bool Heap::trim() {
   if (freed_ < kStep) return false;
   freed_ = 0;
+  free_spares();
   ::malloc_trim(0);
   return true;
 }

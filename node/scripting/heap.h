@@ -5,6 +5,7 @@
 // allocation. So the heap makes the collector run early, as soon as the node lacks the room for the heap to double.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
@@ -81,6 +82,9 @@ class Heap {
  private:
   static void* allocate(void* heap, void* block, size_t old_size, size_t size);
   void* resize(void* block, size_t old_size, size_t size);
+  void* take_block(size_t size);
+  void keep_or_free(void* block, size_t size);
+  void free_spares();
   void* grow_large(void* block, size_t old_size, size_t size);
   bool ask(size_t bytes);
   bool grant(size_t bytes);
@@ -103,6 +107,10 @@ class Heap {
   size_t peak_ = 0;        // since then
   size_t freed_ = 0;       // since the last trim
   size_t fresh_ = 0;       // allocated since the last collect_soon()
+
+  // Freed small blocks by their footprint over 16. Each holds the next one.
+  std::array<void*, 33> spares_{};
+  size_t spare_bytes_ = 0;
 
   char* scratch_ = nullptr;
   size_t scratch_size_ = 0;

@@ -7,6 +7,7 @@
 #include <cmath>
 #include <cstdint>
 
+#include "node/base/decimal.h"
 #include "node/scripting/json.h"
 #include "node/scripting/text_builder.h"
 
@@ -78,6 +79,10 @@ class JsonEncoder {
       if (std::isnan(real)) return out_.append("nan");
     }
     char text[32];
+    if (real != 0 && std::abs(real) < 1e15 && real == static_cast<double>(static_cast<int64_t>(real))) {
+      const std::string_view digits(text, write_decimal(text, static_cast<int64_t>(real)));
+      if (std::ssize(digits) <= settings_.precision) return out_.append(digits);
+    }
     const auto printed = std::to_chars(text, std::end(text), real, std::chars_format::general, settings_.precision);
     out_.append({text, printed.ptr});
   }

@@ -192,7 +192,6 @@ size_t Snapshot::step_slot(size_t budget_bytes) {
   const size_t batch = std::clamp<size_t>(budget_bytes / std::max<size_t>(1, average), 1, kMaxBatch);
   std::vector<void*> items;
   const auto next = table.scan(position_, batch, items);
-  for (void* item : items) prefetch(item);
   const bool any_noted = !noted_[keyspace_.index_of(slot)].empty();
   size_t spent = 0;
   for (void* item : items) {

@@ -43,12 +43,6 @@ Encoding Entry::encoding() const {
   return stored_type(type()).encoding(*this);
 }
 
-int64_t Entry::expiry_millis() const {
-  int64_t when;
-  std::memcpy(&when, bytes() + header_size(), sizeof(when));
-  return when;
-}
-
 std::optional<UnixMillis> Entry::expiry() const {
   if (!has_expiry()) return std::nullopt;
   return UnixMillis(Millis(expiry_millis()));
@@ -57,16 +51,6 @@ std::optional<UnixMillis> Entry::expiry() const {
 void Entry::set_expiry_in_place(UnixMillis when) {
   const int64_t millis = when.time_since_epoch().count();
   std::memcpy(bytes() + header_size(), &millis, sizeof(millis));
-}
-
-External Entry::external() const {
-  External external;
-  std::memcpy(&external, bytes() + payload_offset(), sizeof(external));
-  return external;
-}
-
-void Entry::set_external(const External& external) {
-  std::memcpy(payload_data(), &external, sizeof(external));
 }
 
 bool Entry::needs_wide(size_t key_size, size_t payload_size) {

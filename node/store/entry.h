@@ -105,8 +105,12 @@ class Entry {
   uint8_t repr() const { return (kind() >> kReprShift) & 7; }
   std::string_view payload() const { return {bytes() + payload_offset(), payload_size()}; }
   char* payload_data() { return bytes() + payload_offset(); }
-  External external() const;
-  void set_external(const External& external);
+  External external() const {
+    External external;
+    std::memcpy(&external, bytes() + payload_offset(), sizeof(external));
+    return external;
+  }
+  void set_external(const External& external) { std::memcpy(payload_data(), &external, sizeof(external)); }
   // A hash with fields that expire.
   bool has_timed_fields() const { return type() == Type::kHash && (repr() & ~1) == uint8_t(HashRepr::kPackedTimed); }
   bool is_external() const { return type() != Type::kString || repr() == uint8_t(StringRepr::kRawExternal); }
@@ -117,7 +121,12 @@ class Entry {
     set_kind((kind() & ~(7u << kReprShift)) | (repr << kReprShift));
   }
   void set_expiry_in_place(UnixMillis when);  // the entry already has room for one
-  int64_t expiry_millis() const;              // the entry has one
+  // The entry has one.
+  int64_t expiry_millis() const {
+    int64_t when;
+    std::memcpy(&when, bytes() + header_size(), sizeof(when));
+    return when;
+  }
 
   // Bytes of the allocation that this entry fills; what a sized free needs.
   size_t allocation_size() const { return payload_offset() + payload_size(); }

@@ -95,9 +95,12 @@ std::vector<Entry*> Keyspace::sample_victims(EvictionPolicy policy, size_t sampl
   if (is_volatile(policy)) {
     found = sample_volatile(samples);
   } else {
-    for (size_t i = 0; i < samples; ++i) {
-      if (Entry* entry = random_entry()) found.push_back(entry);
-    }
+    // In three passes, so that the waits for memory overlap.
+    std::vector<const SlotTable*> sampled(samples);
+    for (const SlotTable*& each : sampled) prefetch(each = &tables_[random_slot_index(false)]);
+    for (const SlotTable* each : sampled) each->prefetch_first_bucket();
+    found.reserve(samples);
+    for (const SlotTable* each : sampled) prefetch(found.emplace_back(static_cast<Entry*>(each->random(rng_))));
   }
   if (spared_) std::erase_if(found, [this](const Entry* entry) { return spares(key_slot(entry->key())); });
   return found;

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string_view>
 
+#include "node/base/decimal.h"
 #include "node/store/entry.h"
 
 namespace guccho::store {
@@ -18,16 +19,21 @@ inline std::optional<int64_t> parse_integer(std::string_view text) {
   const bool negative = text[0] == '-';
   const char lead = text.size() > size_t{negative} ? text[negative] : 0;
   if (lead < '0' || lead > '9' || (lead == '0' && text.size() > 1)) return std::nullopt;
-  int64_t value;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return value;
+  constexpr size_t kMostDigits = 19;  // which cannot overflow the sum
+  if (text.size() > kMostDigits + negative) return std::nullopt;
+  uint64_t magnitude = 0;
+  for (size_t i = negative; i < text.size(); ++i) {
+    const auto digit = static_cast<uint8_t>(text[i] - '0');
+    if (digit > 9) return std::nullopt;
+    magnitude = magnitude * 10 + digit;
+  }
+  if (magnitude > uint64_t{INT64_MAX} + negative) return std::nullopt;
+  return static_cast<int64_t>(negative ? 0 - magnitude : magnitude);
 }
 
 // Decimal text of `value`, in `scratch`.
 inline std::string_view print_integer(int64_t value, IntText& scratch) {
-  const auto [end, error] = std::to_chars(scratch.data(), scratch.data() + scratch.size(), value);
-  return {scratch.data(), static_cast<size_t>(end - scratch.data())};
+  return {scratch.data(), write_decimal(scratch.data(), value)};
 }
 
 // 0 to 8 little-endian bytes whose sign extension is the value.

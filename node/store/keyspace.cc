@@ -42,8 +42,8 @@ Keyspace::Keyspace(size_t worker, size_t workers)
       slot_count_((kSlotCount - worker + workers - 1) / workers),
       tables_(slot_count_),
       counters_(std::make_unique<Counters[]>(slot_count_)),
-      group_keys_(slot_count_ / kSlotsPerGroup + 1),
-      group_expires_(group_keys_.size()),
+      key_sums_(slot_count_),
+      expiry_sums_(slot_count_),
       rng_(worker),
       slot_bounds_(slot_count_, TableCore::kNoBound) {}
 
@@ -110,7 +110,7 @@ void Keyspace::count_key(Slot slot, size_t delta) {
     bits.set(static_cast<uint8_t>(bits.get() ^ (1U << (slot.value % 8))));
   }
   total_.keys.add(delta);
-  group_keys_[index_of(slot) / kSlotsPerGroup] += delta;
+  key_sums_.add(index_of(slot), delta);
 }
 
 SlotSet Keyspace::non_empty_slots() const {
@@ -122,7 +122,7 @@ SlotSet Keyspace::non_empty_slots() const {
 void Keyspace::count_expiry(Slot slot, size_t delta) {
   counters(slot).expires.add(delta);
   total_.expires.add(delta);
-  group_expires_[index_of(slot) / kSlotsPerGroup] += delta;
+  expiry_sums_.add(index_of(slot), delta);
 }
 
 void Keyspace::count_feature(Slot slot, Feature feature, size_t delta) {
@@ -416,9 +416,18 @@ Entry* Keyspace::copy_from(Keyspace& source, const KeyRef& from, const KeyRef& t
 
 std::optional<uint64_t> Keyspace::scan_slot(Slot slot, uint64_t position, size_t count, const Visit& visit) {
   assert(owns(slot));
+  // Most walks go on to the next slots, and most slots have few keys.
+  constexpr size_t kAhead = 3;
+  if (const size_t index = index_of(slot); position == 0 && index + 2 * kAhead < slot_count_) {
+    tables_[index + 2 * kAhead].prefetch_first_bucket();
+    tables_[index + kAhead].prefetch_first_items();
+  }
+  if (position == 0 && table(slot).size() <= count) {
+    for_each_in_slot(slot, visit);
+    return std::nullopt;
+  }
   std::vector<void*> found;
   const auto next = table(slot).scan(position, count, found);
-  for (void* item : found) prefetch(item);
   for (void* item : found) visit(*static_cast<Entry*>(item));
   return next;
 }
@@ -430,18 +439,8 @@ void Keyspace::for_each_in_slot(Slot slot, const Visit& visit) {
 
 // An owned slot, chosen by its number of keys (or of keys with expiry); there must be one.
 size_t Keyspace::random_slot_index(bool with_expiry) {
-  size_t place = rng_.below(with_expiry ? keys_with_expiry() : keys());
-  size_t index = 0;
-  const std::vector<size_t>& groups = with_expiry ? group_expires_ : group_keys_;
-  for (size_t group = 0; place >= groups[group]; ++group) {
-    place -= groups[group];
-    index += kSlotsPerGroup;
-  }
-  for (;; ++index) {
-    const size_t here = (with_expiry ? counters_[index].expires : counters_[index].keys).get();
-    if (place < here) return index;
-    place -= here;
-  }
+  const auto count_of = [&](size_t index) { return (with_expiry ? counters_[index].expires : counters_[index].keys).get(); };
+  return (with_expiry ? expiry_sums_ : key_sums_).find(rng_.below(with_expiry ? keys_with_expiry() : keys()), count_of);
 }
 
 Entry* Keyspace::random_entry() {

@@ -31,6 +31,7 @@
 #include "node/store/key.h"
 #include "node/store/key_observer.h"
 #include "node/store/slab.h"
+#include "node/store/slot_sums.h"
 #include "node/store/snapshot.h"
 #include "node/store/table.h"
 
@@ -123,6 +124,8 @@ class Keyspace {
 
   // Batch execution: first all keys' buckets, then all keys' entries, then execute. Any thread may ask for a table.
   void prefetch_table(const KeyRef& key) const;
+  // What a new or deleted key changes besides the table. Any thread.
+  void prefetch_counters(Slot slot) const { prefetch(&counters(slot)); }
   void prefetch_bucket(const KeyRef& key) const;
   // See TableCore::prefetch_items.
   bool prefetch_entry(const KeyRef& key, size_t places = 0) const;
@@ -283,6 +286,8 @@ class Keyspace {
   size_t slot_expires(Slot slot) const { return counters(slot).expires.get(); }
   size_t slot_bytes(Slot slot) const { return counters(slot).bytes.get(); }
   SlotSet non_empty_slots() const;
+  // Whether one of the eight slots from `first`, a multiple of 8, on has keys.
+  bool has_keys_in_eight_slots(Slot first) const { return non_empty_[first.value / 8].get() != 0; }
   size_t keys() const { return total_.keys.get(); }
   size_t keys_with_expiry() const { return total_.expires.get(); }
   // Hashes with fields that expire.
@@ -300,6 +305,8 @@ class Keyspace {
   size_t take_freed() { return std::exchange(freed_, 0); }
   // Bytes the allocator holds from the system (close to this keyspace's share of the resident size).
   size_t held_bytes() const { return alloc_.held(); }
+  // The same without free pages, which go back without any compaction.
+  size_t occupied_bytes() const { return alloc_.held() - std::min(alloc_.held(), alloc_.kept()); }
   // See SlabAllocator.
   bool has_filled_parts() const { return alloc_.has_filled_parts(); }
   std::vector<void*> take_filled_parts() { return alloc_.take_filled_parts(); }
@@ -371,10 +378,9 @@ class Keyspace {
     SlotTable table;
     uint32_t resume = 0;
   };
-  // Slots of one worker are summed in groups of this size, so that a random key is found without walking all slots.
-  static constexpr size_t kSlotsPerGroup = 128;
 
-  size_t index_of(Slot slot) const { return uint32_t{slot.value} / static_cast<uint32_t>(workers_); }
+  // slot / workers_, without a division. It is exact, since both are below 2^16.
+  size_t index_of(Slot slot) const { return (slot.value * reciprocal_) >> 32; }
   Slot slot_at(size_t index) const { return Slot(static_cast<uint16_t>(index * workers_ + worker_)); }
   SlotTable& table(Slot slot) { return tables_[index_of(slot)]; }
   Counters& counters(Slot slot) { return counters_[index_of(slot)]; }
@@ -433,13 +439,14 @@ class Keyspace {
 
   const size_t worker_;
   const size_t workers_;
+  const uint64_t reciprocal_ = (uint64_t{1} << 32) / workers_ + 1;
   const size_t slot_count_;  // owned
   SlabAllocator alloc_;
   std::vector<SlotTable> tables_;
   std::unique_ptr<Counters[]> counters_;
   Counters total_;
-  std::vector<size_t> group_keys_;
-  std::vector<size_t> group_expires_;
+  SlotSums key_sums_;
+  SlotSums expiry_sums_;
   std::span<char> incoming_;  // the block of an IncomingValue, until set_string() takes it
   AccessClock access_;
   Rng rng_;

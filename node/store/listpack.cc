@@ -24,16 +24,33 @@ size_t head_size(uint8_t first) {
   return first <= 0xf4 ? 1 : 0;
 }
 
-}  // namespace
-
-size_t Listpack::next(size_t position) const {
-  const size_t after = position + element_size(block_.data() + position);
-  return at_end(after) ? kEnd : after;
+bool is_back_length(std::string_view bytes, size_t body) {
+  if (bytes.size() == 1) return byte_at(bytes, 0) == body;
+  char back[5];
+  write_back_length(back, body);
+  return bytes == std::string_view(back, bytes.size());
 }
 
-size_t Listpack::previous(size_t position) const {
-  const size_t end = position == kEnd ? block_.size() - 1 : position;
-  return end == kHeaderSize ? kEnd : end - element_size_before(block_.data() + end);
+}  // namespace
+
+size_t Listpack::position_of(size_t index) const {
+  const size_t elements = count();
+  if (index < elements / 2) return skip(first(), index);
+  size_t position = block_.size() - 1;
+  for (; index < elements; ++index) position -= element_size_before(block_.data() + position);
+  return position;
+}
+
+std::optional<size_t> Listpack::index_of(size_t position) const {
+  size_t at = kHeaderSize;
+  size_t index = 0;
+  if (position < block_.size() / 2) {
+    for (; at < position; ++index) at += element_size(block_.data() + at);
+  } else {
+    index = count();
+    for (at = block_.size() - 1; at > position; --index) at -= element_size_before(block_.data() + at);
+  }
+  return at == position ? std::optional(index) : std::nullopt;
 }
 
 size_t Listpack::count() const {
@@ -44,13 +61,18 @@ size_t Listpack::count() const {
   return n;
 }
 
-size_t Listpack::find_from(size_t position, std::string_view text, size_t every) const {
+size_t Listpack::find_every(size_t every, std::string_view text) const {
+  constexpr size_t kLeastSearched = 128;  // bytes; a walk through fewer is as fast
   const ElementMatcher wanted(text);
-  while (position != kEnd) {
-    if (wanted.matches(get(position))) return position;
-    for (size_t i = 0; i < every && position != kEnd; ++i) position = next(position);
+  const size_t candidate = block_.size() < kLeastSearched ? 0 : wanted.first_candidate(elements());
+  if (candidate == std::string_view::npos) return kEnd;
+  if (candidate != 0) {
+    const std::optional<size_t> index = index_of(kHeaderSize + candidate);
+    if (index && *index % every == 0) return kHeaderSize + candidate;
   }
-  return kEnd;
+  size_t position = first();
+  while (position != kEnd && !wanted.matches(get(position))) position = skip(position, every);
+  return position;
 }
 
 bool Listpack::valid(std::string_view block, bool even) {
@@ -64,9 +86,7 @@ bool Listpack::valid(std::string_view block, bool even) {
     const size_t body = element_body_size(block.data() + at);
     const size_t back_size = back_length_size(body);
     if (body > end - at || back_size > end - at - body) return false;
-    char back[5];
-    write_back_length(back, body);
-    if (block.substr(at + body, back_size) != std::string_view(back, back_size)) return false;
+    if (!is_back_length(block.substr(at + body, back_size), body)) return false;
     at += body + back_size;
     ++n;
   }

@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 #include "node/store/entry.h"
@@ -35,24 +36,37 @@ class Listpack {
   static void write_frame(char* block, size_t size, size_t elements);
 
   size_t first() const { return at_end(kHeaderSize) ? kEnd : kHeaderSize; }
-  size_t next(size_t position) const;
+  size_t next(size_t position) const {
+    const size_t after = position + element_size(block_.data() + position);
+    return at_end(after) ? kEnd : after;
+  }
+  // So many elements further; kEnd when there are not as many.
+  size_t skip(size_t position, size_t elements) const {
+    for (; elements > 0 && position != kEnd; --elements) position = next(position);
+    return position;
+  }
   // The element before the one at `position`; kEnd when that is the first. From kEnd on, the last.
-  size_t previous(size_t position) const;
+  size_t previous(size_t position) const {
+    const size_t end = position == kEnd ? block_.size() - 1 : position;
+    return end == kHeaderSize ? kEnd : end - element_size_before(block_.data() + end);
+  }
+  // The next two walk from the nearer end. The index must be below count(). Nothing: no element begins there.
+  size_t position_of(size_t index) const;
+  std::optional<size_t> index_of(size_t position) const;
   ListpackElement get(size_t position) const { return read_element(block_.data() + position); }
   size_t count() const;
   // The first element whose text equals `text`; kEnd when none does.
-  size_t find(std::string_view text) const { return find_from(first(), text, 1); }
-  // The first of every second element, from `position` on, whose text equals `text`; kEnd when none does.
-  size_t find_every_second(size_t position, std::string_view text) const { return find_from(position, text, 2); }
-  // The first of every third element, from `position` on, whose text equals `text`; kEnd when none does.
-  size_t find_every_third(size_t position, std::string_view text) const { return find_from(position, text, 3); }
+  size_t find(std::string_view text) const { return find_every(1, text); }
+  // The same among the first elements of pairs, and of triples.
+  size_t find_every_second(std::string_view text) const { return find_every(2, text); }
+  size_t find_every_third(std::string_view text) const { return find_every(3, text); }
   // Whether elements with so many bytes of text may be added; the few that frame each do not count.
   bool has_room(size_t text_bytes) const { return block_.size() + text_bytes <= kMaxSize; }
   // All elements, without header and end.
   std::string_view elements() const { return block_.substr(kHeaderSize, block_.size() - kEmptySize); }
 
  private:
-  size_t find_from(size_t position, std::string_view text, size_t every) const;
+  size_t find_every(size_t every, std::string_view text) const;
   bool at_end(size_t position) const { return static_cast<uint8_t>(block_[position]) == 0xff; }
   std::string_view block_;
 };

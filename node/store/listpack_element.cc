@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "node/base/byte_kernels.h"
 #include "node/base/copy.h"
 #include "node/store/integer.h"
 
@@ -21,6 +22,12 @@ size_t integer_body_size(int64_t value) {
 
 size_t string_head_size(size_t size) {
   return size < 64 ? 1 : size < 4096 ? 2 : 5;
+}
+
+// For a size below 256.
+bool is_string_head(std::string_view head, size_t size) {
+  const uint64_t bytes = listpack_detail::little_endian(head.data(), head.size());
+  return head.size() == 1 ? size < 64 && bytes == (0x80 | size) : bytes == (size << 8 | (head.size() == 2 ? 0xe0 : 0xf0));
 }
 
 void write_integer(char* out, int64_t value, size_t body) {
@@ -53,11 +60,24 @@ void write_string(char* out, std::string_view text) {
 
 }  // namespace
 
-std::string_view ListpackElement::text(IntText& scratch) const {
-  return integer ? print_integer(*integer, scratch) : bytes;
-}
-
 ElementMatcher::ElementMatcher(std::string_view text) : text_(text), integer_(parse_integer(text)) {}
+
+size_t ElementMatcher::first_candidate(std::string_view elements) const {
+  // A short text occurs in too many places, and a walk compares few long ones.
+  constexpr size_t kLeastSearched = 3;
+  constexpr size_t kMostSearched = 64;
+  if (integer_ || text_.size() < kLeastSearched || text_.size() > kMostSearched) return 0;
+  const auto find = byte_kernels().find;
+  for (size_t at = 0;; ++at) {
+    const size_t skipped = find(elements.substr(at), text_);
+    if (skipped == std::string_view::npos) return skipped;
+    at += skipped;
+    // Blocks made by others may have a longer head than the text needs.
+    for (const size_t head : {1UL, 2UL, 5UL}) {
+      if (at >= head && is_string_head(elements.substr(at - head, head), text_.size())) return at - head;
+    }
+  }
+}
 
 EncodedElement::EncodedElement(std::string_view text)
     : text_(text),

@@ -9,6 +9,8 @@
 #include <string_view>
 
 #include "node/store/entry.h"
+#include "node/store/integer.h"
+#include "node/store/key.h"
 
 namespace guccho::store {
 
@@ -18,7 +20,7 @@ struct ListpackElement {
   std::string_view bytes;
 
   // The text, printed into `scratch` for integers.
-  std::string_view text(IntText& scratch) const;
+  std::string_view text(IntText& scratch) const { return integer ? print_integer(*integer, scratch) : bytes; }
 };
 
 // A text to look for among elements, its integer parsed once.
@@ -27,8 +29,11 @@ class ElementMatcher {
   explicit ElementMatcher(std::string_view text);
   // Blocks made by others may hold the text of an integer as a string.
   bool matches(const ListpackElement& element) const {
-    return element.integer ? element.integer == integer_ : element.bytes == text_;
+    return element.integer ? element.integer == integer_ : same_bytes(element.bytes, text_);
   }
+  // A search in the bytes of whole elements, which is far faster than a walk. No element before the returned offset
+  // matches. The offset may lie inside an element; it is 0 when the search cannot tell, and npos when none matches.
+  size_t first_candidate(std::string_view elements) const;
 
  private:
   std::string_view text_;
@@ -73,13 +78,16 @@ inline size_t element_body_size(const char* at) {
   return first == 0xf4 ? 9 : 2 + size_t{first & 0x0fu};
 }
 
-inline size_t element_size(const char* at) {
+[[gnu::always_inline]] inline size_t element_size(const char* at) {
+  const uint8_t first = listpack_detail::byte_at(at);
+  if ((first & 0xc0) == 0x80) return size_t{first} - 0x80 + 2;  // a walk waits for each of these steps
   const size_t body = element_body_size(at);
   return body + back_length_size(body);
 }
 
 // The size of the element that ends just before `end`.
 inline size_t element_size_before(const char* end) {
+  if (const uint8_t last = listpack_detail::byte_at(end - 1); last < 128) return size_t{last} + 1;
   size_t body = 0;
   size_t length_size = 0;
   uint8_t byte;
@@ -90,7 +98,7 @@ inline size_t element_size_before(const char* end) {
   return body + length_size;
 }
 
-inline ListpackElement read_element(const char* at) {
+[[gnu::always_inline]] inline ListpackElement read_element(const char* at) {
   using namespace listpack_detail;
   const uint8_t first = byte_at(at);
   if (first < 0x80) return {first, {}};
@@ -98,8 +106,10 @@ inline ListpackElement read_element(const char* at) {
   if (first < 0xe0) return {sign_extend((uint64_t{first & 0x1fu} << 8) | byte_at(at + 1), 13), {}};
   if (first < 0xf0) return {std::nullopt, {at + 2, (size_t{first & 0x0fu} << 8) | byte_at(at + 1)}};
   if (first == 0xf0) return {std::nullopt, {at + 5, little_endian(at + 1, 4)}};
-  const size_t bytes = first == 0xf4 ? 8 : 1 + size_t{first & 0x0fu};
-  return {sign_extend(little_endian(at + 1, bytes), static_cast<unsigned>(8 * bytes)), {}};
+  if (first == 0xf4) return {static_cast<int64_t>(little_endian(at + 1, 8)), {}};
+  if (first == 0xf1) return {sign_extend(little_endian(at + 1, 2), 16), {}};
+  // The fourth byte behind an integer of 24 bits is the element's length.
+  return {sign_extend(little_endian(at + 1, 4), first == 0xf2 ? 24 : 32), {}};
 }
 
 // A text on its way into a listpack: as an integer when it is the canonical text of one.

@@ -58,8 +58,8 @@ void* SlabAllocator::part_of(Page* page) {
 }
 
 SlabAllocator::PageList* SlabAllocator::list_of(const Page& page) {
-  if (page.live == capacity(page.size_class)) return nullptr;
-  return page.live >= dense_from(page.size_class) ? &dense_[page.size_class] : &sparse_[page.size_class];
+  if (page.live == page.capacity) return nullptr;
+  return page.live >= dense_from(page) ? &dense_[page.size_class] : &sparse_[page.size_class];
 }
 
 void* SlabAllocator::allocate(size_t size) {
@@ -76,7 +76,11 @@ void SlabAllocator::free(void* object, size_t size) {
 
 void* SlabAllocator::allocate_large(size_t size) {
   if (is_mapped(size)) return mapped_.allocate(footprint(size));
-  if (backing_ == Backing::kPages) return blocks_.allocate(size);
+  if (backing_ == Backing::kPages) {
+    void* block = blocks_.allocate(size);
+    idle_block_bytes_ = std::min(idle_block_bytes_, blocks_.kept());
+    return block;
+  }
   held_.add(footprint(size));
   void* object = (size != 0 && size % 64 == 0) ? std::aligned_alloc(64, size) : std::malloc(usable(size));
   if (!object) throw std::bad_alloc();
@@ -94,8 +98,7 @@ void SlabAllocator::free_large(void* object, size_t size) {
 
 void SlabAllocator::free_block(void* object) {
   blocks_.free(object);
-  // A page that is kept saves the next object a page fault.
-  blocks_.release_free(std::clamp(used() / 16, size_t{4} << 20, size_t{32} << 20));
+  blocks_.release_free(kMostKept);
 }
 
 void* SlabAllocator::reallocate(void* object, size_t old_size, size_t new_size) {
@@ -110,6 +113,7 @@ void* SlabAllocator::reallocate(void* object, size_t old_size, size_t new_size) 
   const auto is_block = [](size_t size) { return size > kMaxSmall && !is_mapped(size); };
   if (backing_ == Backing::kPages && lender == nullptr && is_block(old_size) && is_block(new_size) &&
       blocks_.resize(object, new_size)) {
+    idle_block_bytes_ = std::min(idle_block_bytes_, blocks_.kept());
     used_.add(footprint(new_size) - footprint(old_size));
     return object;
   }
@@ -206,7 +210,7 @@ bool SlabAllocator::sparse(const void* object, size_t size) const {
   if (lender_of(object, size) != nullptr) return true;
   if (size > kMaxSmall) return blocks_.sparse(object);
   const Page* page = page_of(object);
-  if (page->live >= (thorough_ ? capacity(page->size_class) * 15 / 16 : dense_from(page->size_class))) return false;
+  if (page->live >= (thorough_ ? size_t{page->capacity} * 15 / 16 : dense_from(*page))) return false;
   // Not the page that the next object would go to.
   const Page* target = dense_[page->size_class].head;
   if (!target) target = sparse_[page->size_class].head;
@@ -218,6 +222,7 @@ SlabAllocator::Page* SlabAllocator::take_page(size_t size_class) {
   if (resident_free_.head) {
     page = resident_free_.head;
     resident_free_.remove(page);
+    idle_pages_ = std::min(idle_pages_, resident_free_.size);
   } else if (released_free_.head) {
     page = released_free_.head;
     if (released_group(page)) held_.add(group_pages_ * kPageSize);
@@ -230,6 +235,7 @@ SlabAllocator::Page* SlabAllocator::take_page(size_t size_class) {
   }
   *page = Page{};
   page->size_class = static_cast<uint16_t>(size_class);
+  page->capacity = static_cast<uint16_t>(kPageSize / class_size(size_class));
   sparse_[size_class].push(page);
   return page;
 }
@@ -248,7 +254,7 @@ SlabAllocator::Page* SlabAllocator::fresh_page() {
 }
 
 void SlabAllocator::give_back(Page* page) {
-  resident_free_.size < kMaxResidentFree ? resident_free_.push(page) : release(page);
+  resident_free_.size < kMostKept / kPageSize ? resident_free_.push(page) : release(page);
 }
 
 void SlabAllocator::release(Page* page) {
@@ -266,12 +272,31 @@ SlabAllocator::Page* SlabAllocator::released_group(Page* page) const {
   return std::all_of(first, first + group_pages_, [](const Page& p) { return p.live == kReleased; }) ? first : nullptr;
 }
 
-void SlabAllocator::release_free() {
-  while (Page* page = resident_free_.head) {
+void SlabAllocator::release_resident(size_t most_pages) {
+  for (; most_pages != 0 && resident_free_.head; --most_pages) {
+    Page* page = resident_free_.head;
     resident_free_.remove(page);
     release(page);
   }
+  idle_pages_ = std::min(idle_pages_, resident_free_.size);
+}
+
+void SlabAllocator::release_free() {
+  release_resident(SIZE_MAX);
   blocks_.release_free(0);
+}
+
+void SlabAllocator::release_some() {
+  constexpr size_t kCallsOfPeriod = 10;
+  constexpr size_t kPagesPerCall = 64;
+  due_pages_ = std::min(due_pages_, idle_pages_ - std::min(idle_pages_, kSparePages));
+  const size_t pages = std::min(due_pages_, kPagesPerCall);
+  release_resident(pages);
+  due_pages_ -= pages;
+  if (++release_calls_ % kCallsOfPeriod != 0) return;
+  due_pages_ = std::exchange(idle_pages_, resident_free_.size);
+  blocks_.release_free(blocks_.kept() - std::min(idle_block_bytes_, blocks_.kept()) / 2);
+  idle_block_bytes_ = blocks_.kept();
 }
 
 void SlabAllocator::add_chunk() {

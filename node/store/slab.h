@@ -40,8 +40,11 @@ class SlabAllocator {
   static constexpr size_t kPageSize = size_t{16} << 10;
   // Pages are cut from chunks that are aligned to their size, so that an object's page is found by masking.
   static constexpr size_t kChunkSize = size_t{4} << 20;
-  // Empty pages kept resident for reuse; the memory of further ones goes back to the system at once.
-  static constexpr size_t kMaxResidentFree = 64;
+  // Free pages stay resident up to this much, for small and for larger objects each, until release_some() or
+  // release_free(). To give a page back and get it again costs more than to fill it.
+  static constexpr size_t kMostKept = size_t{32} << 20;
+  // release_some() leaves so many pages of small objects.
+  static constexpr size_t kSparePages = 64;
 
   // kMalloc takes objects up to 2 MiB from malloc, so that AddressSanitizer sees each one; it is the default under it.
   enum class Backing : uint8_t { kPages, kMalloc };
@@ -72,9 +75,10 @@ class SlabAllocator {
   bool sparse(const void* object, size_t size) const;
   // While set, a page counts as sparse until it is fifteen sixteenths full.
   void set_thorough(bool thorough) { thorough_ = thorough; }
-  // Gives all empty pages back to the system, or half of those that larger objects left.
+  // Gives all free pages back to the system.
   void release_free();
-  void release_some() { blocks_.release_free(blocks_.kept() / 2); }
+  // Gives some of the pages back that nobody has needed for ten calls. It takes at most about a millisecond.
+  void release_some();
 
   static constexpr bool is_mapped(size_t size) { return footprint(size) > BlockHeap::kMaxFootprint; }
   MappedObjects& mapped() { return mapped_; }
@@ -91,6 +95,8 @@ class SlabAllocator {
   size_t used() const { return used_.get(); }
   // Bytes resident: pages in use or kept, and large objects. A borrowed object counts for its borrower. Any thread.
   size_t held() const;
+  // Of those, the free pages that are kept for reuse.
+  size_t kept() const { return resident_free_.size * kPageSize + blocks_.kept(); }
 
   // Parts of chunks, of kHugePage each, whose pages have all been handed out since the last call and none given back:
   // worth make_huge_page(). While they fill they consist of small pages, since touching a huge one means to clear 2 MB
@@ -110,6 +116,7 @@ class SlabAllocator {
     Page* prev = nullptr;
     Page* next = nullptr;
     uint16_t size_class = 0;
+    uint16_t capacity = 0;       // in objects
     uint16_t live = 0;           // kReleased: the page is in released_free_
     uint16_t fresh = 0;          // offset of the part that was never handed out
     uint16_t free_head = kNone;  // freed objects, each holding the next offset in its first two bytes
@@ -119,6 +126,7 @@ class SlabAllocator {
     Arena* arena;
     std::array<Page, kPagesPerChunk> pages;
   };
+  static_assert(sizeof(Chunk) <= kPageSize);
   // Pages of one kind, linked through Page::prev and next.
   struct PageList {
     Page* head = nullptr;
@@ -133,8 +141,7 @@ class SlabAllocator {
   static Page* page_of(const void* object);
   static char* memory_of(Page* page);
   static void* part_of(Page* page);
-  static constexpr size_t capacity(size_t size_class) { return kPageSize / class_size(size_class); }
-  static constexpr size_t dense_from(size_t size_class) { return capacity(size_class) * 3 / 4; }
+  static constexpr size_t dense_from(const Page& page) { return size_t{page.capacity} * 3 / 4; }
   // The list of pages with room that this page belongs to; nullptr for a full one.
   PageList* list_of(const Page& page);
 
@@ -142,6 +149,7 @@ class SlabAllocator {
   void free_small(void* object);
   Page* take_page(size_t size_class);
   void give_back(Page* page);
+  void release_resident(size_t most_pages);
   void release(Page* page);
   // The first of the pages that share a page of the system with this one, if all of them are released; else nullptr.
   Page* released_group(Page* page) const;
@@ -167,6 +175,11 @@ class SlabAllocator {
   std::array<PageList, kClasses> sparse_;
   PageList resident_free_;
   PageList released_free_;
+  // For release_some(): the least that was free since its last tenth call, and the pages that it has yet to release.
+  size_t release_calls_ = 0;
+  size_t idle_pages_ = 0;
+  size_t idle_block_bytes_ = 0;
+  size_t due_pages_ = 0;
   Chunk* newest_chunk_ = nullptr;
   size_t next_fresh_page_ = kPagesPerChunk;  // in the newest chunk
   std::vector<void*> filled_parts_;

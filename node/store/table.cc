@@ -114,6 +114,39 @@ void TableCore::insert(uint64_t hash, void* item, SlabAllocator& alloc) {
   ++size_;
 }
 
+void TableCore::reserve(size_t items, SlabAllocator& alloc) {
+  constexpr size_t kMostOnAverage = capacity(kMaxBuckets) * 9 / 10;
+  if (size_ != 0 || depth_ != 0 || first_.buckets != nullptr || items == 0) return;
+  while ((items >> depth_) > kMostOnAverage) ++depth_;
+  if (depth_ != 0) directory_ = allocate_directory(depth_, alloc);
+  deepest_ = depth_ == 0 ? 0 : static_cast<uint32_t>(directory_size());
+  const size_t average = items >> depth_;
+  const auto buckets = static_cast<uint32_t>(buckets_for(depth_ == 0 ? items : average + average / 16));
+  for (size_t index = 0; index < directory_size(); ++index)
+    directory_[index] = {.buckets = allocate_buckets(buckets, alloc), .bucket_count = buckets, .depth = depth_};
+}
+
+void TableCore::copy_from(const TableCore& source, SlabAllocator& alloc, const std::function<void*(const void*)>& copy) {
+  depth_ = source.depth_;
+  deepest_ = source.deepest_;
+  size_ = source.size_;
+  if (depth_ != 0) directory_ = allocate_directory(depth_, alloc);
+  for (size_t index = 0; index < directory_size(); index += copies(directory_[index])) {
+    Segment s = source.directory_[index];
+    const std::span<const Bucket> originals(s.buckets, s.bucket_count);
+    for (const Bucket& bucket : originals) {
+      for (unsigned i = 0; i < bucket.size(); ++i) guccho::prefetch(bucket.item(i));
+    }
+    if (!originals.empty()) s.buckets = allocate_buckets(s.bucket_count, alloc);
+    for (size_t b = 0; b < originals.size(); ++b) {
+      const Bucket& original = originals[b];
+      s.buckets[b] = original;
+      for (unsigned i = 0; i < original.size(); ++i) s.buckets[b].set(i, copy(original.item(i)), original.fragment(i));
+    }
+    spread(index, s);
+  }
+}
+
 void TableCore::remove(uint64_t hash, const void* item, SlabAllocator& alloc) {
   const size_t index = first_index(directory_index(hash));
   Segment& s = directory_[index];

@@ -13,6 +13,7 @@
 #include <functional>
 #include <limits>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -46,6 +47,10 @@ class TableCore {
 
   // The item must not be in the table. Moves at most one segment.
   void insert(uint64_t hash, void* item, SlabAllocator& alloc);
+  // Lays an empty table out for so many items, so that few segments have to grow while they come.
+  void reserve(size_t items, SlabAllocator& alloc);
+  // Makes an empty table like `source`, with the items that `copy` returns for those of `source`. Nothing is hashed.
+  void copy_from(const TableCore& source, SlabAllocator& alloc, const std::function<void*(const void*)>& copy);
   // The item must be in the table.
   void remove(uint64_t hash, const void* item, SlabAllocator& alloc);
   void replace(uint64_t hash, const void* old_item, void* new_item);
@@ -58,10 +63,22 @@ class TableCore {
   // but the bucket passed items on, and the next one, now on its way, may have them.
   bool prefetch_items(uint64_t hash, size_t places = 0) const;
 
-  // Items in hash order from `position` on, at least `count` where there are as many; items of one fragment come
-  // together, and nothing before `position`. Appends to `out`; returns the next position, or nothing at the end.
+  // The next items in hash order from `position` on, at least `count` where there are as many; items of one fragment come
+  // together, and nothing before `position`. Appends them to `out` in any order, and prefetches them. Returns the next
+  // position, or nothing at the end.
   std::optional<uint64_t> scan(uint64_t position, size_t count, std::vector<void*>& out) const;
-  void for_each(const std::function<void(void*)>& visit) const;
+  // Gives all items to `visit`, some dozens at a time and prefetched, until it returns false.
+  void for_each_batch(const std::function<bool(std::span<void* const>)>& visit) const;
+  template <class Visit>
+  void for_each(const Visit& visit) const {
+    for_each_batch([&visit](std::span<void* const> items) {
+      for (void* item : items) visit(item);
+      return true;
+    });
+  }
+  // For a walk that will begin soon: the first bucket, and later the items in it.
+  void prefetch_first_bucket() const { guccho::prefetch(directory_->buckets); }
+  void prefetch_first_items() const;
   // Nearly even; nullptr when empty.
   void* random(Rng& rng) const;
 

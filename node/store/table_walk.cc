@@ -1,19 +1,31 @@
 // Walking a table: scans in hash order, random items, segments with due expiries, and piecemeal destruction.
 #include <algorithm>
+#include <array>
 
 #include "node/base/prefetch.h"
 #include "node/store/table.h"
 
 namespace guccho::store {
 
+namespace {
+
+void prefetch_items_of(const Bucket& bucket) {
+  for (unsigned i = 0; i < bucket.size(); ++i) guccho::prefetch(bucket.item(i));
+}
+
+// The least fragment that leaves `count` or more of these fragments below it. There are more than `count`.
+unsigned end_of_least(std::vector<uint16_t> fragments, size_t count) {
+  const auto last = fragments.begin() + static_cast<ptrdiff_t>(count) - 1;
+  std::ranges::nth_element(fragments, last);
+  return *last + 1u;
+}
+
+}  // namespace
+
 std::optional<uint64_t> TableCore::scan(uint64_t position, size_t count, std::vector<void*>& out) const {
-  struct Found {
-    unsigned fragment;
-    void* item;
-  };
-  std::vector<Found> found;
-  size_t visited = 0;
-  for (;;) {
+  constexpr unsigned kFragments = 1u << Bucket::kFragmentBits;
+  const size_t before = out.size();
+  while (out.size() - before < count) {
     const uint64_t hash = position << (64 - kPositionBits);
     const size_t index = first_index(directory_index(hash));
     const Segment& s = directory_[index];
@@ -22,38 +34,61 @@ std::optional<uint64_t> TableCore::scan(uint64_t position, size_t count, std::ve
     const unsigned first = fragment_of(hash, s.depth);
     // A position taken from a finer segment that was merged since may lie inside a fragment.
     const bool exact = position == start + (uint64_t{first} << fragment_shift);
-    found.clear();
-    for (size_t b = 0; b < s.bucket_count; ++b) {
-      const Bucket& bucket = s.buckets[b];
-      for (unsigned i = 0; i < bucket.size(); ++i) {
-        const unsigned fragment = bucket.fragment(i);
-        if (fragment < first) continue;
-        if (fragment == first && !exact && position_of(hash_of_(bucket.item(i))) < position) continue;
-        found.push_back({fragment, bucket.item(i)});
+    const auto for_each_from_position = [&](const auto& visit) {
+      for (const Bucket& bucket : std::span(s.buckets, s.bucket_count)) {
+        for (unsigned i = 0; i < bucket.size(); ++i) {
+          const unsigned fragment = bucket.fragment(i);
+          if (fragment < first) continue;
+          if (fragment == first && !exact && position_of(hash_of_(bucket.item(i))) < position) continue;
+          visit(fragment, bucket.item(i));
+        }
       }
+    };
+    unsigned end = kFragments;
+    if (const size_t missing = count - (out.size() - before); s.count > missing) {
+      std::vector<uint16_t> fragments;
+      fragments.reserve(s.count);
+      for_each_from_position([&](unsigned fragment, void*) { fragments.push_back(static_cast<uint16_t>(fragment)); });
+      if (fragments.size() > missing) end = end_of_least(std::move(fragments), missing);
     }
-    std::sort(found.begin(), found.end(), [](const Found& a, const Found& b) { return a.fragment < b.fragment; });
-    for (size_t i = 0; i < found.size(); ++i) {
-      if (visited >= count && (i == 0 || found[i].fragment != found[i - 1].fragment)) {
-        return start + (uint64_t{found[i].fragment} << fragment_shift);
-      }
-      out.push_back(found[i].item);
-      ++visited;
-    }
+    if (out.empty()) out.reserve(s.count);
+    bool has_more = false;
+    for_each_from_position([&](unsigned fragment, void* item) {
+      has_more |= fragment >= end;
+      if (fragment < end) guccho::prefetch(out.emplace_back(item));
+    });
+    if (has_more) return start + (uint64_t{end} << fragment_shift);
     const size_t next_index = index + copies(s);
     if (next_index == directory_size()) return std::nullopt;
     position = position_at(next_index);
-    if (visited >= count) return position;
   }
+  return size_ == 0 ? std::nullopt : std::optional(position);
 }
 
-void TableCore::for_each(const std::function<void(void*)>& visit) const {
+// The items of one batch arrive while the one before it is visited.
+void TableCore::for_each_batch(const std::function<bool(std::span<void* const>)>& visit) const {
+  constexpr size_t kBatch = 16;
+  std::array<std::array<void*, kBatch + Bucket::kItems>, 2> batches;
+  std::span<void* const> ready;
+  size_t filling = 0;
+  size_t size = 0;
   for (size_t index = 0; index < directory_size(); index += copies(directory_[index])) {
     const Segment& s = directory_[index];
+    const Segment& next = directory_[std::min(index + copies(s), directory_size() - 1)];
     for (size_t b = 0; b < s.bucket_count; ++b) {
-      for (unsigned i = 0; i < s.buckets[b].size(); ++i) visit(s.buckets[b].item(i));
+      if (b < next.bucket_count) guccho::prefetch(&next.buckets[b]);
+      for (unsigned i = 0; i < s.buckets[b].size(); ++i) guccho::prefetch(batches[filling][size++] = s.buckets[b].item(i));
+      if (size < kBatch) continue;
+      if (!visit(ready)) return;
+      ready = {batches[filling].data(), std::exchange(size, 0)};
+      filling ^= 1;
     }
   }
+  if (visit(ready)) visit({batches[filling].data(), size});
+}
+
+void TableCore::prefetch_first_items() const {
+  if (directory_->buckets != nullptr) prefetch_items_of(*directory_->buckets);
 }
 
 void* TableCore::random(Rng& rng) const {
@@ -123,7 +158,7 @@ std::optional<uint64_t> TableCore::relocate(uint64_t position, SlabAllocator& al
   const Segment& s = directory_[index];
   for (size_t b = 0; b < s.bucket_count; ++b) {
     Bucket& bucket = s.buckets[b];
-    for (unsigned i = 0; i < bucket.size(); ++i) guccho::prefetch(bucket.item(i));
+    prefetch_items_of(bucket);
     for (unsigned i = 0; i < bucket.size(); ++i) bucket.set(i, move(bucket.item(i)), bucket.fragment(i));
   }
   if (s.buckets && alloc.sparse(s.buckets, s.bucket_count * sizeof(Bucket))) resize(index, s.bucket_count, alloc);
@@ -152,8 +187,14 @@ bool TableCore::drain(uint32_t& resume, size_t& budget, SlabAllocator& alloc,
                       const std::function<size_t(void*)>& visit) {
   while (resume < directory_size()) {
     const Segment s = directory_[resume];
+    if (resume + copies(s) < directory_size()) {
+      const Segment& next = directory_[resume + copies(s)];
+      for (const Bucket& bucket : std::span(next.buckets, next.bucket_count)) guccho::prefetch(&bucket);
+    }
     for (size_t b = 0; b < s.bucket_count; ++b) {
       Bucket& bucket = s.buckets[b];
+      if (b == 0) prefetch_items_of(bucket);
+      if (b + 1 < s.bucket_count) prefetch_items_of(s.buckets[b + 1]);
       while (bucket.size() > 0) {
         if (budget == 0) return true;
         const unsigned last = bucket.size() - 1;

@@ -181,7 +181,7 @@ CONFINED = {
     "simdjson.h": ["node/types"],
     "libstemmer.h": ["node/search"],
     "utf8proc.h": ["node/base", "node/scripting", "node/search", "operator/app"],
-    "hwy/": ["node/search"],
+    "hwy/": ["node/base", "node/search"],
     "lua5.1/": ["node/scripting"],
     "yaml-cpp/": ["operator/model"],
 }

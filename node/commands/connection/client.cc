@@ -1,4 +1,6 @@
 // CLIENT: what connections are, and what may be done to them.
+#include <fmt/compile.h>
+
 #include <algorithm>
 #include <map>
 #include <optional>
@@ -76,33 +78,26 @@ size_t memory_of(const Session& s) {
 
 std::string describe_client(const Session& s, UnixMillis now) {
   const Transaction& t = s.transaction;
-  std::string out = "id=" + std::to_string(s.id) + " addr=" + s.address + " laddr=" + s.local_address +
-                    " fd=" + std::to_string(s.fd) + " name=" + s.name +
-                    " age=" + std::to_string(seconds_between(s.created, now)) +
-                    " idle=" + std::to_string(seconds_between(s.last_interaction, now)) + " flags=" + client_flags(s);
   const Subscriptions none;
   const Subscriptions& subscribed = s.subscriptions ? *s.subscriptions : none;
-  out += " db=" + std::to_string(s.db.value) + " sub=" + std::to_string(subscribed.channels.size()) +
-         " psub=" + std::to_string(subscribed.patterns.size()) +
-         " ssub=" + std::to_string(subscribed.shard_channels.size());
-  out += " multi=" + (t.active ? std::to_string(t.queue.size()) : "-1");
   // Redis keeps the first 16 KiB of unsent replies in a fixed buffer and the rest in blocks. Tools find slow readers by
   // the blocks: oll and omem.
   constexpr size_t kBlock = 16 * 1024;
   const size_t fixed = std::min(s.output_buffer_used, kBlock);
   const size_t rest = s.output_buffer_used - fixed;
-  out += " qbuf=" + std::to_string(s.query_buffer_used) + " qbuf-free=" + std::to_string(s.query_buffer_free) +
-         " argv-mem=0 multi-mem=" + std::to_string(t.queued_bytes) + " rbs=" + std::to_string(fixed) +
-         " rbp=" + std::to_string(fixed) + " obl=" + std::to_string(fixed) +
-         " oll=" + std::to_string(s.output_queue_length + (rest + kBlock - 1) / kBlock) +
-         " omem=" + std::to_string(s.output_queue_bytes + rest) +
-         " tot-mem=" + std::to_string(memory_of(s)) + " events=r cmd=";
-  out += s.last_command != nullptr ? s.last_command->full_name : "NULL";
-  out += " user=" + (s.user != nullptr ? s.user->name() : "(superuser)") +
-         " redir=" + (s.tracking ? std::to_string(s.tracking->redirect) : "-1") +
-         " resp=" + std::to_string(static_cast<int>(s.resp)) + " lib-name=" + s.library_name +
-         " lib-ver=" + s.library_version;
-  return out;
+  fmt::memory_buffer out;
+  fmt::format_to(fmt::appender(out),
+      FMT_COMPILE("id={} addr={} laddr={} fd={} name={} age={} idle={} flags={} db={} sub={} psub={} ssub={} multi={} qbuf={} "
+                  "qbuf-free={} argv-mem=0 multi-mem={} rbs={} rbp={} obl={} oll={} omem={} tot-mem={} events=r cmd={} user={} "
+                  "redir={} resp={} lib-name={} lib-ver={}"),
+      s.id, s.address, s.local_address, s.fd, s.name, seconds_between(s.created, now), seconds_between(s.last_interaction, now),
+      client_flags(s), s.db.value, subscribed.channels.size(), subscribed.patterns.size(), subscribed.shard_channels.size(),
+      t.active ? std::ssize(t.queue) : -1, s.query_buffer_used, s.query_buffer_free, t.queued_bytes, fixed, fixed, fixed,
+      s.output_queue_length + (rest + kBlock - 1) / kBlock, s.output_queue_bytes + rest, memory_of(s),
+      s.last_command != nullptr ? s.last_command->full_name : "NULL",
+      s.user != nullptr ? std::string_view(s.user->name()) : "(superuser)",
+      s.tracking ? static_cast<int64_t>(s.tracking->redirect) : -1, static_cast<int>(s.resp), s.library_name, s.library_version);
+  return fmt::to_string(out);
 }
 
 namespace handlers {
@@ -134,7 +129,7 @@ void client_list(Context& c) {
     if ((*filter)(s)) sessions.emplace(s.id, &s);
   });
   std::string text;
-  const auto add = [&](const Session& s) { text += describe_client(s, c.now) + "\n"; };
+  const auto add = [&](const Session& s) { text.append(describe_client(s, c.now)).push_back('\n'); };
   // Those that are asked for in the order asked for, as often as asked for.
   for (const uint64_t id : ids) {
     if (const auto it = sessions.find(id); it != sessions.end()) add(*it->second);

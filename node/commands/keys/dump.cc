@@ -123,10 +123,11 @@ void restore(Context& c) {
   if (!expiry) return;
   if (!rdb::is_dump(c.arg(3), c.caller.from_primary)) return c.reply.error("ERR DUMP payload version or checksum are wrong");
   if (has_memory_limit(c) && !check_room(c, bytes_to_restore(c.arg(3)))) return;
-  Result<rdb::Record> record = rdb::restore(c.arg(3));
+  const bool is_expired = expiry->when && already_expired(c, *expiry->when);
+  Result<rdb::Record> record = rdb::restore(c.arg(3), there || is_expired ? rdb::Duplicates::kRefused : rdb::Duplicates::kLeftToLoad);
   if (!record) return c.reply.error("ERR Bad data format");
 
-  if (expiry->when && already_expired(c, *expiry->when)) {
+  if (is_expired) {
     remove_old(c, key, there);
     return c.reply.ok();
   }
@@ -134,7 +135,7 @@ void restore(Context& c) {
   record->expiry = expiry->when;
   if (o.idle_seconds) record->idle_seconds = static_cast<uint64_t>(*o.idle_seconds);
   if (o.frequency) record->frequency = static_cast<uint8_t>(*o.frequency);
-  // It takes what restore() accepts; were that untrue, no half of a value would stay.
+  // No half of a value stays.
   if (Status s = rdb::load(c.data(key), key.slot, std::move(*record)); !s) {
     remove_old(c, key, there);
     return c.reply.error("ERR Bad data format");

@@ -1,6 +1,7 @@
 // Keys of any type: deleting, renaming, asking. Expiry is in expire.cc, walks over all keys in scan.cc.
 #include <algorithm>
 
+#include "node/commands/each_key.h"
 #include "node/commands/help.h"
 #include "node/commands/host.h"
 #include "node/commands/keys/handlers.h"
@@ -20,13 +21,12 @@ using store::KeyRef;
 // DEL and UNLINK: the store frees large values later in either case.
 void remove(Context& c) {
   int64_t removed = 0;
-  for (size_t i = 1; i < c.argc(); ++i) {
-    const KeyRef key = c.key(i);
-    if (c.find_for_write(key) == nullptr) continue;
+  for_each_key(c, 1, [&](const KeyRef& key, size_t) {
+    if (c.find_for_write(key) == nullptr) return;
     c.data(key).erase(key);
     c.changed(key.bytes, config::kNotifyGeneric, "del");
     ++removed;
-  }
+  });
   c.reply.integer(removed);
 }
 
@@ -73,13 +73,13 @@ void unlink(Context& c) {
 
 void exists(Context& c) {
   int64_t count = 0;
-  for (size_t i = 1; i < c.argc(); ++i) count += c.peek(c.key(i)) != nullptr ? 1 : 0;
+  for_each_key(c, 1, [&](const KeyRef& key, size_t) { count += c.peek(key) != nullptr ? 1 : 0; });
   c.reply.integer(count);
 }
 
 void touch(Context& c) {
   int64_t count = 0;
-  for (size_t i = 1; i < c.argc(); ++i) count += c.find_for_read(c.key(i)) != nullptr ? 1 : 0;
+  for_each_key(c, 1, [&](const KeyRef& key, size_t) { count += c.find_for_read(key) != nullptr ? 1 : 0; });
   c.reply.integer(count);
 }
 

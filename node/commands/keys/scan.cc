@@ -90,6 +90,10 @@ namespace {
 using store::Entry;
 using store::ScanCursor;
 
+struct AnySlot {
+  bool operator()(Slot) const { return true; }
+};
+
 // Visits at least `count` entries from the cursor on, where there are as many, slot by slot. Stops before the first
 // slot for which `takes` is false. Returns the next cursor, which is 0 behind the last slot.
 template <class Takes>
@@ -99,7 +103,14 @@ ScanCursor walk(Context& c, ScanCursor cursor, size_t count, Takes takes, const 
     ++visited;
     visit(entry);
   };
+  constexpr bool kSkipsGroups = std::is_same_v<Takes, AnySlot>;
+  const auto keyspaces = kSkipsGroups ? c.host.data.keyspaces(c.caller.db) : std::vector<store::Keyspace*>();
+  const auto has_keys = [&cursor](const store::Keyspace* each) { return each->has_keys_in_eight_slots(cursor.slot); };
   for (; cursor.slot.value < kSlotCount; ++cursor.slot.value, cursor.position = 0) {
+    if (kSkipsGroups && cursor.slot.value % 8 == 0 && std::ranges::none_of(keyspaces, has_keys)) {
+      cursor.slot.value += 7;
+      continue;
+    }
     if (!takes(cursor.slot)) return cursor;
     if (c.host.data.keys_in_slot(cursor.slot, c.caller.db) == 0) continue;
     if (visited >= count) return cursor;
@@ -109,10 +120,6 @@ ScanCursor walk(Context& c, ScanCursor cursor, size_t count, Takes takes, const 
     }
   }
   return {};
-}
-
-bool any_slot(Slot) {
-  return true;
 }
 
 // A router's SCAN goes as far as this node has all keys of each slot, and is redirected like a command on a key where
@@ -224,7 +231,7 @@ void scan(Context& c) {
   const ScanCursor from = c.caller.any_keys ? ScanCursor::decode_short(*cursor) : ScanCursor::decode(*cursor);
   const bool of_router = c.session != nullptr && c.session->of_router && !c.caller.in_exec;
   const auto next =
-      of_router ? walk_for_router(c, from, options.count, collect) : walk(c, from, options.count, any_slot, collect);
+      of_router ? walk_for_router(c, from, options.count, collect) : walk(c, from, options.count, AnySlot(), collect);
   if (next) found.reply(std::to_string(c.caller.any_keys ? next->encode_short() : next->encode()));
 }
 
@@ -256,7 +263,7 @@ void keys(Context& c) {
   const bool all = c.arg(1) == "*";
   const size_t mark = c.reply.begin_deferred();
   size_t found = 0;
-  walk(c, {}, std::numeric_limits<size_t>::max(), any_slot, [&](const Entry& entry) {
+  walk(c, {}, std::numeric_limits<size_t>::max(), AnySlot(), [&](const Entry& entry) {
     if (entry.expired(c.now) || !(all || glob_match(c.arg(1), entry.key()))) return;
     c.reply.bulk(entry.key());
     ++found;

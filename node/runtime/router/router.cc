@@ -414,7 +414,7 @@ void Router::step() {
   jobs_.step();
   lanes_.step();
   relay_.step();
-  tracking_.keep_limit();  // a limit may have been lowered
+  tracking_.look_after_table();
   const config::ReadFrom read_from = worker_.config().router_read_from;
   if (std::exchange(seen_read_from_, read_from) != read_from) replica_reads_.clear();
   ports_.step(upstreams_.now());

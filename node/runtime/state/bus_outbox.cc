@@ -1,4 +1,4 @@
-// The two queues. Only the first entry of an empty queue wakes the control thread.
+// The two queues. Each wakes the control thread at most once until that thread has emptied it.
 #include "node/runtime/state/bus_outbox.h"
 
 namespace guccho::runtime {
@@ -38,16 +38,20 @@ std::optional<BusOutbox::Message> BusOutbox::pop() {
 
 pubsub::Ticket BusOutbox::push(pubsub::Topic topic, int64_t by) {
   std::unique_lock lock(mutex_);
-  const bool is_first = changes_.empty();
   const pubsub::Ticket ticket = ++last_change_;
   changes_.push_back({std::move(topic), by, ticket});
+  const bool is_awaited = has_listeners_.load();
+  // Changes that nobody awaits are left for the thread's next turn.
+  const bool wakes =
+      (is_awaited || changes_.size() >= kMostLeftChanges) && !std::exchange(are_changes_announced_, true);
   lock.unlock();
-  if (is_first) wakeup_.notify();
-  return has_listeners_.load() ? ticket : 0;
+  if (wakes) wakeup_.notify();
+  return is_awaited ? ticket : 0;
 }
 
 std::vector<BusOutbox::Change> BusOutbox::take_changes() {
   const std::lock_guard lock(mutex_);
+  are_changes_announced_ = false;
   return std::exchange(changes_, {});
 }
 

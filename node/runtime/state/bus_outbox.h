@@ -71,11 +71,13 @@ class BusOutbox {
 
  private:
   static constexpr size_t kFullBytes = size_t{256} << 10;
+  static constexpr size_t kMostLeftChanges = 1024;
 
   Wakeup wakeup_;
   std::mutex mutex_;
   std::deque<Message> messages_;
   std::vector<Change> changes_;
+  bool are_changes_announced_ = false;
   pubsub::Ticket last_change_ = 0;
   std::atomic<pubsub::Ticket> last_message_{0};
   std::atomic<size_t> bytes_{0};

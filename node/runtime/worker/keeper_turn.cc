@@ -132,7 +132,7 @@ void Worker::partition_periodic() {
   partition_.blocked.touch_polled();
   partition_.watches.sweep(kSweepBudget);
   tracker_.trim_table();
-  memory_upkeep_.look_after_partition(std::exchange(due_.once_a_second, false));
+  memory_upkeep_.look_after_partition();
   stats_.watched_keys.set(partition_.watches.size());
   count_data(*this);
   searches_.periodic();

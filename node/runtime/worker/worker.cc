@@ -290,7 +290,6 @@ void Worker::periodic() {
   next_periodic_ = nanos_now() + 1'000'000'000 / config_->hz;
   const bool once_a_second = ++periodic_count_ % config_->hz == 0;
   due_.periodic = true;
-  due_.once_a_second |= once_a_second;
   partition_.needs_keeper.store(true);
   node_.host.watch_files();
   router_->step();

@@ -182,7 +182,6 @@ class Worker final : public WorkerState, public migration::Worker, public datase
   // Work that waits for the worker's own partition.
   struct Due {
     bool periodic = false;
-    bool once_a_second = false;
     bool turn_at_lock = false;
     std::optional<bool> recheck = {};  // of blocked clients, after a change of routes: whether this node was a primary
     std::vector<std::function<void()>> work = {};

@@ -31,9 +31,11 @@ void insert_triple(ListpackBlock& block, std::string_view field, std::string_vie
   size_t at = Listpack::kEnd;
   if (expiry != HashValue::kNoExpiry) {
     const Listpack pack = block.view();
-    for (at = pack.first(); at != Listpack::kEnd; at = pack.next(pack.next(pack.next(at)))) {
-      const int64_t other = expiry_of(pack, at);
-      if (other == HashValue::kNoExpiry || other > expiry) break;
+    // From the end, since a new expiry is mostly among the latest.
+    for (size_t before = pack.previous(at); before != Listpack::kEnd; before = pack.previous(at)) {
+      const int64_t other = *pack.get(before).integer;
+      if (other != HashValue::kNoExpiry && other <= expiry) break;
+      at = pack.previous(pack.previous(before));
     }
   }
   IntText scratch;
@@ -88,7 +90,7 @@ bool HashValue::set_triple(std::string_view field, std::string_view value, Ttl t
   if (packed()) convert_to_triples();
   ListpackBlock block(entry_->external(), keyspace_.allocator());
   const Listpack pack = block.view();
-  const size_t at = pack.find_every_third(pack.first(), field);
+  const size_t at = pack.find_every_third(field);
   const bool is_new = at == Listpack::kEnd;
   const int64_t before = is_new ? kNoExpiry : expiry_of(pack, at);
   int64_t expiry = kNoExpiry;
@@ -115,10 +117,10 @@ std::optional<int64_t> HashValue::expiry(std::string_view field) const {
   }
   const Listpack pack = listpack_of(*entry_);
   if (packed()) {
-    if (pack.find_every_second(pack.first(), field) == Listpack::kEnd) return std::nullopt;
+    if (pack.find_every_second(field) == Listpack::kEnd) return std::nullopt;
     return kNoExpiry;
   }
-  const size_t at = pack.find_every_third(pack.first(), field);
+  const size_t at = pack.find_every_third(field);
   if (at == Listpack::kEnd || hidden(expiry_of(pack, at))) return std::nullopt;
   return expiry_of(pack, at);
 }
@@ -161,7 +163,7 @@ void HashValue::change_expiry(std::string_view field, int64_t expiry) {
   if (packed()) convert_to_triples();
   ListpackBlock block(entry_->external(), keyspace_.allocator());
   const Listpack pack = block.view();
-  const size_t at = pack.find_every_third(pack.first(), field);
+  const size_t at = pack.find_every_third(field);
   IntText scratch;
   const std::string value(pack.get(pack.next(at)).text(scratch));
   block.erase(at, 3);

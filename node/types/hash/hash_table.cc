@@ -115,10 +115,12 @@ void HashTable::free_times(SlabAllocator& alloc) {
 
 HashTable* HashTable::copy(SlabAllocator& alloc) const {
   HashTable* made = make_table(alloc);
-  table.for_each([&](void* item) {
-    const auto& pair = *static_cast<const FieldPair*>(item);
-    add_pair(*made, pair.field(), pair.value(), pair.expiry(), alloc);
+  made->table.copy_from(table, alloc, [&alloc](const void* item) {
+    const size_t size = static_cast<const FieldPair*>(item)->allocation_size();
+    return std::memcpy(alloc.allocate(size), item, size);
   });
+  made->pair_bytes = pair_bytes;
+  if (times() != nullptr) made->state_ = reinterpret_cast<uintptr_t>(new (alloc.allocate(sizeof(FieldTimes))) FieldTimes(*times()));
   return made;
 }
 

@@ -109,7 +109,7 @@ std::optional<std::string_view> HashValue::get(std::string_view field, IntText& 
   if (!entry_) return std::nullopt;
   if (packed()) {
     const Listpack pack = listpack_of(*entry_);
-    const size_t at = pack.find_every_second(pack.first(), field);
+    const size_t at = pack.find_every_second(field);
     if (at == Listpack::kEnd) return std::nullopt;
     return pack.get(pack.next(at)).text(scratch);
   }
@@ -119,7 +119,7 @@ std::optional<std::string_view> HashValue::get(std::string_view field, IntText& 
     return pair->value();
   }
   const Listpack pack = listpack_of(*entry_);
-  const size_t at = pack.find_every_third(pack.first(), field);
+  const size_t at = pack.find_every_third(field);
   if (at == Listpack::kEnd) return std::nullopt;
   const size_t value_at = pack.next(at);
   if (hidden(*pack.get(pack.next(value_at)).integer)) return std::nullopt;
@@ -172,7 +172,7 @@ bool HashValue::set(std::string_view field, std::string_view value, Ttl ttl) {
 bool HashValue::set_packed(std::string_view field, std::string_view value) {
   ListpackBlock block(entry_->external(), keyspace_.allocator());
   const Listpack pack = block.view();
-  const size_t at = pack.find_every_second(pack.first(), field);
+  const size_t at = pack.find_every_second(field);
   if (at != Listpack::kEnd) {
     block.replace(pack.next(at), value);
     entry_->set_external(block.external());
@@ -208,9 +208,19 @@ bool HashValue::set_in_table(std::string_view field, std::string_view value, Ttl
   return false;
 }
 
+void HashValue::reserve(size_t fields) {
+  if (entry_ || fields <= keyspace_.packed_limits().hash_max_listpack_entries) return;
+  keyspace_.before_change(key_);
+  Keyspace::Charge charge(keyspace_, key_.slot);
+  entry_ = keyspace_.create(key_, Type::kHash, kTable, sizeof(External));
+  entry_->set_external(External::of(make_table(keyspace_.allocator())));
+  table().table.reserve(fields, keyspace_.allocator());
+}
+
 void HashValue::convert_to_table() {
   SlabAllocator& alloc = keyspace_.allocator();
   HashTable* hash = make_table(alloc);
+  hash->table.reserve(size(), alloc);
   for_each_timed_field(*entry_, [&](std::string_view field, std::string_view value, int64_t expiry) {
     add_pair(*hash, field, value, expiry, alloc);
   });
@@ -227,7 +237,7 @@ bool HashValue::erase(std::string_view field) {
     const size_t width = packed() ? 2 : 3;
     const Listpack pack = listpack_of(*entry_);
     const size_t at =
-        width == 2 ? pack.find_every_second(pack.first(), field) : pack.find_every_third(pack.first(), field);
+        width == 2 ? pack.find_every_second(field) : pack.find_every_third(field);
     if (at == Listpack::kEnd) return false;
     keyspace_.before_change(key_);
     Keyspace::Charge charge(keyspace_, key_.slot);
@@ -291,8 +301,7 @@ void HashValue::random(Rng& rng, const Visit& visit) const {
   uint64_t skip = rng.below(visible);
   if (packed()) {
     const Listpack pack = listpack_of(*entry_);
-    size_t at = pack.first();
-    for (; skip > 0; --skip) at = pack.next(pack.next(at));
+    const size_t at = pack.position_of(2 * skip);
     IntText field_text, value_text;
     return visit(pack.get(at).text(field_text), pack.get(pack.next(at)).text(value_text));
   }

@@ -51,6 +51,8 @@ class HashValue {
   // Whether the field is there, but hidden.
   bool hides(std::string_view field) const;
 
+  // For a missing key that is certain to get so many distinct fields or more.
+  void reserve(size_t fields);
   // True when the field is new (hidden or not). Neither view may point into this hash.
   bool set(std::string_view field, std::string_view value, Ttl ttl = Ttl::clear());
   // True when the field was there (hidden or not).
@@ -62,7 +64,7 @@ class HashValue {
   // last call ended. `visit` gets their names, in parts, just before. Returns how many it has read.
   size_t expire(UnixMillis now, size_t budget, const VisitNames& visit);
 
-  // Each field once, in insertion order while packed, in hash order after. `visit` must not change the hash.
+  // Each field once, in insertion order while packed, in any order after. `visit` must not change the hash.
   void for_each(const Visit& visit) const;
   // HSCAN: visits at least `count` fields where there are as many (all of a packed hash), returns the next cursor, 0 at
   // the end. A field that is there throughout a scan is visited at least once; growth in between does not matter.

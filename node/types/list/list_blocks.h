@@ -52,6 +52,9 @@ struct ListBlock {
 
   size_t used() const { return end - begin; }
   std::string_view bytes() const { return {data + begin, used()}; }
+  bool may_have(const ElementMatcher& wanted) const {
+    return plain || wanted.first_candidate(bytes()) != std::string_view::npos;
+  }
 };
 static_assert(sizeof(ListBlock) == 32);
 
@@ -84,6 +87,16 @@ class ListCursor {
     }
     const ListBlock& block = blocks_[block_];
     offset_ = block.plain ? block.begin : offset_ - static_cast<uint32_t>(element_size_before(block.data + offset_));
+  }
+
+  // At the beginning of a block: moves past the blocks that certainly have no match. Returns how many elements they have.
+  size_t skip_blocks_without(const ElementMatcher& wanted) {
+    size_t skipped = 0;
+    while (!at_end() && offset_ == blocks_[block_].begin && !blocks_[block_].may_have(wanted)) {
+      skipped += blocks_[block_].count;
+      if (++block_ < blocks_.size()) offset_ = blocks_[block_].begin;
+    }
+    return skipped;
   }
 
   size_t block() const { return block_; }

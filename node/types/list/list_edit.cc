@@ -161,6 +161,7 @@ size_t ListBlocks::erase_matching_in_block(ListBlock& b, const ElementMatcher& w
     b.count = 0;
     return 1;
   }
+  if (!b.may_have(wanted)) return 0;
   std::vector<uint32_t> found;
   if (from == ListEnd::kHead) {
     for (uint32_t i = b.begin; i < b.end && found.size() < limit;) {

@@ -171,8 +171,11 @@ bool ListValue::insert(std::string_view pivot, bool after, std::string_view text
   const ListView view(*entry_);
   const ElementMatcher wanted(pivot);
   ListCursor cursor = view.at(0);
-  size_t index = 0;
-  for (; !cursor.at_end() && !wanted.matches(cursor.element()); cursor.next()) ++index;
+  size_t index = cursor.skip_blocks_without(wanted);
+  while (!cursor.at_end() && !wanted.matches(cursor.element())) {
+    cursor.next();
+    index += 1 + cursor.skip_blocks_without(wanted);
+  }
   if (cursor.at_end()) return false;
   if (packed()) {
     change_packed(

@@ -13,19 +13,27 @@ size_t width_of(int64_t value) {
   return value >= INT32_MIN && value <= INT32_MAX ? 4 : 8;
 }
 
-}  // namespace
-
-uint32_t Intset::load32(size_t at) const {
-  uint32_t value;
-  std::memcpy(&value, block_.data() + at, 4);
+template <class T>
+int64_t value_at(const char* values, size_t index) {
+  T value;
+  std::memcpy(&value, values + index * sizeof(T), sizeof(T));
   return value;
 }
 
+// No branch of the search depends on the data, since half of such branches would be mispredicted.
+template <class T>
+size_t count_below(const char* values, size_t count, int64_t value) {
+  if (count == 0 || value_at<T>(values, count - 1) < value) return count;  // ascending insertion is common
+  size_t first = 0;
+  for (; count > 1; count -= count / 2) first += (count / 2) & -size_t{value_at<T>(values, first + count / 2 - 1) < value};
+  return first;
+}
+
+}  // namespace
+
 int64_t Intset::load(size_t index, size_t width) const {
-  uint64_t bits = 0;
-  std::memcpy(&bits, block_.data() + kHeaderSize + index * width, width);
-  const auto shift = static_cast<unsigned>(64 - 8 * width);
-  return static_cast<int64_t>(bits << shift) >> shift;
+  const char* const values = block_.data() + kHeaderSize;
+  return width == 2 ? value_at<int16_t>(values, index) : width == 4 ? value_at<int32_t>(values, index) : value_at<int64_t>(values, index);
 }
 
 bool Intset::valid(std::string_view block) {
@@ -40,20 +48,8 @@ bool Intset::valid(std::string_view block) {
 }
 
 size_t Intset::lower_bound(int64_t value) const {
-  const size_t w = width();
-  size_t low = 0;
-  size_t high = count();
-  // Ascending insertion is common.
-  if (high > 0 && load(high - 1, w) < value) return high;
-  while (low < high) {
-    const size_t middle = (low + high) / 2;
-    if (load(middle, w) < value) {
-      low = middle + 1;
-    } else {
-      high = middle;
-    }
-  }
-  return low;
+  const auto search = width() == 2 ? count_below<int16_t> : width() == 4 ? count_below<int32_t> : count_below<int64_t>;
+  return search(block_.data() + kHeaderSize, count(), value);
 }
 
 IntsetBlock IntsetBlock::make(SlabAllocator& alloc) {

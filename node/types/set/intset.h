@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <string_view>
 
 #include "node/store/entry.h"
@@ -34,7 +35,11 @@ class Intset {
  private:
   friend class IntsetBlock;
   size_t width() const { return load32(0); }
-  uint32_t load32(size_t at) const;
+  uint32_t load32(size_t at) const {
+    uint32_t value;
+    std::memcpy(&value, block_.data() + at, 4);
+    return value;
+  }
   int64_t load(size_t index, size_t width) const;
 
   std::string_view block_;

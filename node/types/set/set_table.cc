@@ -26,17 +26,17 @@ SetTable* SetTable::make(SlabAllocator& alloc) {
   return new (alloc.allocate(sizeof(SetTable))) SetTable;
 }
 
-void SetTable::insert(std::string_view text, uint64_t hash, SlabAllocator& alloc) {
+Member* SetTable::make_member(std::string_view text, SlabAllocator& alloc) {
   const size_t size = Member::allocation_size(text.size());
-  table_.insert(hash, Member::format(alloc.allocate(size), text), alloc);
   member_bytes_ += SlabAllocator::footprint(size);
+  return Member::format(alloc.allocate(size), text);
 }
 
 bool SetTable::add(std::string_view text, SlabAllocator& alloc) {
   const uint64_t hash = hash_bytes(text);
   if (table_.find(text, hash) != nullptr) return false;
   before_element_change(hash);
-  insert(text, hash, alloc);
+  table_.insert(hash, make_member(text, alloc), alloc);
   return true;
 }
 
@@ -54,7 +54,7 @@ bool SetTable::erase(std::string_view text, SlabAllocator& alloc) {
 
 SetTable* SetTable::copy(SlabAllocator& alloc) const {
   SetTable* made = make(alloc);
-  table_.for_each([&](void* item) { made->insert(text(item), hash_bytes(text(item)), alloc); });
+  made->table_.copy_from(table_, alloc, [&](const void* item) { return made->make_member(text(item), alloc); });
   return made;
 }
 

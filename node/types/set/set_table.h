@@ -49,6 +49,7 @@ class SetTable final : public Structure {
  public:
   static SetTable* make(SlabAllocator& alloc);
 
+  void reserve(size_t members, SlabAllocator& alloc) { table_.reserve(members, alloc); }
   // True when the member is new.
   bool add(std::string_view text, SlabAllocator& alloc);
   // True when it was there.
@@ -68,7 +69,7 @@ class SetTable final : public Structure {
   const TableCore* element_table() const override { return &table_; }
 
  private:
-  void insert(std::string_view text, uint64_t hash, SlabAllocator& alloc);
+  Member* make_member(std::string_view text, SlabAllocator& alloc);
 
   Table<Member, MemberTraits> table_;
   size_t member_bytes_ = 0;  // footprints of the members

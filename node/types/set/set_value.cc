@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <vector>
 
-#include "node/base/prefetch.h"
 #include "node/store/integer.h"
 #include "node/store/listpack.h"
 #include "node/store/listpack_codec.h"
@@ -106,17 +105,9 @@ void SetView::for_each_while(const std::function<bool(std::string_view)>& visit)
       if (!visit(pack.get(at).text(scratch))) return;
     }
   } else {
-    std::vector<void*> items;
-    std::optional<uint64_t> position = 0;
-    while (position) {
-      constexpr size_t kAtATime = 64;
-      items.clear();
-      position = table().table().scan(*position, kAtATime, items);
-      for (void* item : items) prefetch(item);
-      for (void* item : items) {
-        if (!visit(SetTable::text(item))) return;
-      }
-    }
+    table().table().for_each_batch([&](std::span<void* const> items) {
+      return std::ranges::all_of(items, [&](const void* item) { return visit(SetTable::text(item)); });
+    });
   }
 }
 
@@ -149,9 +140,7 @@ void SetView::random(Rng& rng, const Visit& visit) const {
       return visit(print_integer(Intset(block_of(*entry_)).at(rng.below(members)), scratch));
     case Repr::kPacked: {
       const Listpack pack(block_of(*entry_));
-      size_t at = pack.first();
-      for (uint64_t skip = rng.below(members); skip > 0; --skip) at = pack.next(at);
-      return visit(pack.get(at).text(scratch));
+      return visit(pack.get(pack.position_of(rng.below(members))).text(scratch));
     }
     case Repr::kTable:
       break;
@@ -187,6 +176,7 @@ void SetValue::convert_to_table() {
   if (repr() == Repr::kTable) return;
   SlabAllocator& alloc = keyspace_.allocator();
   SetTable* made = SetTable::make(alloc);
+  made->reserve(size(), alloc);
   view().for_each([&](std::string_view member) { made->add(member, alloc); });
   const External old = entry_->external();
   alloc.free(old.data, old.capacity);
@@ -205,6 +195,14 @@ void SetValue::expect(std::string_view first, size_t members) {
              (repr() == Repr::kPacked && members > limits.set_max_listpack_entries)) {
     convert_to_table();
   }
+}
+
+void SetValue::reserve(size_t members) {
+  const PackedLimits& limits = keyspace_.packed_limits();
+  if (entry_ != nullptr || members <= std::max(most_integers(limits), limits.set_max_listpack_entries)) return;
+  expect({}, members);
+  const Keyspace::Charge charge(keyspace_, key_.slot);
+  table().reserve(members, keyspace_.allocator());
 }
 
 // ---- changing ----

@@ -25,7 +25,7 @@ class SetView {
   size_t size() const;
   // Linear in a packed set, logarithmic among integers, constant in a table.
   bool contains(std::string_view member) const;
-  // Each member once: integers ascending, in insertion order while packed, in hash order after. `visit` must not change
+  // Each member once: integers ascending, in insertion order while packed, in any order after. `visit` must not change
   // the set.
   void for_each(const Visit& visit) const;
   // As for_each, until `visit` answers false.
@@ -58,6 +58,8 @@ class SetValue {
 
   // Chooses the form for `members` more, of which this is the first, as Redis does from the number of SADD's arguments.
   void expect(std::string_view first, size_t members);
+  // For a missing key that is certain to get so many distinct members or more. It ends in the same form as without this.
+  void reserve(size_t members);
   // True when the member is new. It must not point into this set.
   bool add(std::string_view member);
   // True when the member was there.

@@ -6,11 +6,11 @@
 #include <bit>
 #include <cmath>
 #include <cstring>
-#include <functional>
 #include <limits>
+#include <utility>
 
+#include "node/base/byte_kernels.h"
 #include "node/base/murmur.h"
-#include "node/types/string/byte_kernels.h"
 
 namespace guccho::store {
 namespace {
@@ -57,7 +57,7 @@ struct Run {
   uint8_t value = 0;
 };
 
-Run run_at(std::string_view bytes, size_t at) {
+constexpr Run run_at(std::string_view bytes, size_t at) {
   const unsigned b = static_cast<uint8_t>(bytes[at]);
   if ((b & 0x80) != 0) return {1, (b & 3) + 1, static_cast<uint8_t>(((b >> 2) & 31) + 1)};
   if ((b & 0x40) == 0) return {1, (b & 63) + 1, 0};
@@ -102,16 +102,80 @@ struct Place {
 
 constexpr Place kFirstPlace{.at = HyperLogLog::kHeader, .previous = HyperLogLog::kHeader, .first = 0, .run = {}};
 
+// Reads runs byte by byte, without a branch: their kinds alternate at random.
+class RunBytes {
+ public:
+  struct Part {
+    uint16_t length;
+    uint8_t counter;  // the value; a run of zeros has one of those above kMaxSparseValue, so that additions overlap
+  };
+
+  // What this byte adds.
+  Part read(char next) {
+    const unsigned byte = static_cast<uint8_t>(next);
+    const Part part = kParts[byte | is_inside_ << 8];
+    is_inside_ = unsigned{(byte >> 6) == 1} & ~is_inside_;
+    return part;
+  }
+  // Whether the last byte was the first of two.
+  bool is_inside() const { return is_inside_ != 0; }
+
+ private:
+  // By the byte, and from 256 on for the second byte of a run.
+  static constexpr auto kParts = [] {
+    std::array<Part, 512> parts{};
+    for (size_t b = 0; b < 256; ++b) {
+      const char first[] = {static_cast<char>(b), 0};
+      const Run run = run_at({first, 2}, 0);
+      const auto of_zeros = static_cast<uint8_t>(HyperLogLog::kMaxSparseValue + 1 + b % 16);
+      parts[b] = {static_cast<uint16_t>(run.length), run.value != 0 ? run.value : of_zeros};
+      parts[256 + b] = {static_cast<uint16_t>(b), of_zeros};
+    }
+    return parts;
+  }();
+
+  unsigned is_inside_ = 0;
+};
+
+// Moves `place` over whole stretches that end before the register. One of them stays ahead, so that the caller's walk
+// learns of the runs before its result.
+void skip_stretches(std::string_view bytes, size_t index, Place& place) {
+  constexpr size_t kStretch = 12;
+  for (size_t at = place.at, first = place.first; at + kStretch < bytes.size();) {
+    const size_t begin = at;
+    size_t length = 0;
+    RunBytes runs;
+#pragma GCC unroll 12
+    for (size_t i = 0; i < kStretch; ++i) length += runs.read(bytes[begin + i]).length;
+    at += kStretch + runs.is_inside();
+    length += static_cast<uint8_t>(bytes[begin + kStretch]) & -size_t{runs.is_inside()};
+    if (index < first + length) return;
+    place.at = begin;
+    place.first = std::exchange(first, first + length);
+  }
+}
+
 // It searches from `start` on, and moves that to the run before the result. No change of the result moves that run.
 std::optional<Place> find_run(std::string_view bytes, size_t index, Place& start) {
-  for (Place p = start; p.at < bytes.size();) {
-    p.run = run_at(bytes, p.at);
-    if (p.at + p.run.bytes > bytes.size()) return std::nullopt;
-    if (index < p.first + p.run.length) return p;
-    start = p;
-    p.previous = p.at;
-    p.at += p.run.bytes;
-    p.first += p.run.length;
+  Place place = start;
+  skip_stretches(bytes, index, place);
+  size_t at = place.at;
+  size_t first = place.first;
+  size_t previous = place.previous;
+  size_t previous_first = first;
+  size_t before_previous = previous;
+  while (at < bytes.size()) {
+    RunBytes runs;
+    size_t length = runs.read(bytes[at]).length;
+    const size_t end = at + 1 + runs.is_inside();
+    if (end > bytes.size()) break;
+    length += static_cast<uint8_t>(bytes[end - 1]) & -size_t{runs.is_inside()};
+    if (index < first + length) {
+      if (at != start.at) start = {.at = previous, .previous = before_previous, .first = previous_first, .run = {}};
+      return Place{.at = at, .previous = previous, .first = first, .run = run_at(bytes, at)};
+    }
+    before_previous = std::exchange(previous, std::exchange(at, end));
+    previous_first = std::exchange(first, first + length);
   }
   return std::nullopt;
 }
@@ -242,13 +306,15 @@ void HyperLogLog::set_dense(std::span<char> bytes, Effect effect) {
   dense_set(bytes, effect.index, effect.value);
 }
 
-bool HyperLogLog::raise(std::string& bytes, Effect effect, size_t max_sparse) {
+std::optional<bool> HyperLogLog::raise(std::string& bytes, Effect effect, size_t max_sparse) {
   if (!dense(bytes)) {
     const std::optional<Place> place = find_run(bytes, effect.index);
-    if (!place) return false;
+    if (!place) return std::nullopt;
+    if (place->run.value >= effect.value) return false;
     if (raise_in_run(bytes, *place, effect, max_sparse)) return true;
   }
-  if (!make_dense(bytes)) return false;
+  if (!make_dense(bytes)) return std::nullopt;
+  if (dense_get(bytes, effect.index) >= effect.value) return false;
   dense_set(bytes, effect.index, effect.value);
   return true;
 }
@@ -261,6 +327,7 @@ bool HyperLogLog::raise_all(std::string& bytes, const Registers& registers, size
     if (index == kRegisters) return true;
     const std::optional<Place> place = find_run(bytes, index, start);
     if (!place) return false;
+    if (place->at == start.at) start = kFirstPlace;  // this run may be joined with the one before it
     const Effect effect{static_cast<uint16_t>(index), registers[index]};
     if (place->run.value < effect.value && !raise_in_run(bytes, *place, effect, max_sparse) && !make_dense(bytes))
       return false;
@@ -302,20 +369,21 @@ std::optional<uint64_t> HyperLogLog::count(std::string_view bytes) {
     return count(registers);
   }
   Counts counts{};
-  if (!for_each_run(bytes, [&](size_t, const Run& run) { counts[run.value] += static_cast<uint32_t>(run.length); }))
-    return std::nullopt;
+  RunBytes runs;
+  size_t total = 0;
+  for (const char byte : bytes.substr(kHeader)) {
+    const RunBytes::Part part = runs.read(byte);
+    counts[part.counter] += part.length;
+    total += part.length;
+  }
+  if (runs.is_inside() || total != kRegisters) return std::nullopt;
+  for (size_t counter = kMaxSparseValue + 1; counter < counts.size(); ++counter) counts[0] += std::exchange(counts[counter], 0);
   return estimate(counts);
 }
 
-// Neighbours are often equal. With a table for each of them, no increment waits for the one before.
 uint64_t HyperLogLog::count(const Registers& registers) {
-  std::array<Counts, 8> tables{};
-  for (size_t first = 0; first < kRegisters; first += tables.size()) {
-#pragma GCC unroll 8
-    for (size_t i = 0; i < tables.size(); ++i) ++tables[i][registers[first + i] & 63];
-  }
   Counts counts{};
-  for (const Counts& table : tables) std::ranges::transform(counts, table, counts.begin(), std::plus());
+  byte_kernels().count_values(registers, counts);
   return estimate(counts);
 }
 

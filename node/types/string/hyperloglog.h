@@ -53,9 +53,10 @@ class HyperLogLog {
   // Of a dense one.
   static void set_dense(std::span<char> bytes, Effect effect);
   // Raises a register of a dense or sparse one, which may become dense: for a value above 32, or beyond `max_sparse`
-  // bytes (hll-sparse-max-bytes). The register must be lower. False when the runs are damaged.
-  [[nodiscard]] static bool raise(std::string& bytes, Effect effect, size_t max_sparse);
+  // bytes (hll-sparse-max-bytes). False: the register is as high already. Nothing: the runs are damaged.
+  [[nodiscard]] static std::optional<bool> raise(std::string& bytes, Effect effect, size_t max_sparse);
   // The same for all registers that `registers` has greater, with the bytes that one call after the other gives.
+  // False when the runs are damaged.
   [[nodiscard]] static bool raise_all(std::string& bytes, const Registers& registers, size_t max_sparse);
   // Makes a sparse one dense; false (and unchanged) when the runs are damaged.
   [[nodiscard]] static bool make_dense(std::string& bytes);

@@ -13,7 +13,7 @@ namespace {
 
 using Repr = Entry::StringRepr;
 
-// As sds: an external string that grows gets as much room again, up to this much.
+// An external string that grows gets a quarter more room, up to this much.
 constexpr size_t kMaxSlack = size_t{1} << 20;
 
 Repr repr_of(const Entry& entry) {
@@ -76,10 +76,14 @@ void StringValue::assign(std::string_view bytes) {
 }
 
 void StringValue::assign_text(std::string_view bytes) {
+  copy_bytes(bytes, overwrite(bytes.size()).data());
+}
+
+std::span<char> StringValue::overwrite(size_t size) {
   keyspace_.before_change(key_);
   Keyspace::Charge charge(keyspace_, key_.slot);
-  before_write({0, size()});
-  copy_bytes(bytes, reshape(bytes.size()).data());
+  before_write({0, this->size()});
+  return reshape(size, 0);
 }
 
 void StringValue::reserve(size_t size) {
@@ -91,18 +95,22 @@ void StringValue::reserve(size_t size) {
   entry_->set_external({data, 0, static_cast<uint32_t>(SlabAllocator::usable(size))});
 }
 
-// Makes the value plain text of `size` bytes, zero-padded or cut: inline while short, external from then on.
-std::span<char> StringValue::reshape(size_t size) {
+// Makes the value plain text of `size` bytes, zero-padded or cut: inline while short, external from then on. The caller
+// fills the bytes from `filled_from` on.
+std::span<char> StringValue::reshape(size_t size, size_t filled_from) {
+  const auto pad = [end = std::min(size, filled_from)](char* data, size_t from) {
+    if (from < end) std::memset(data + from, 0, end - from);
+  };
   SlabAllocator& alloc = keyspace_.allocator();
   if (entry_ && repr_of(*entry_) == Repr::kRawExternal) {
     External external = entry_->external();
     if (size > external.capacity) {
-      const size_t capacity = std::min<size_t>(size + std::min(size, kMaxSlack), UINT32_MAX);
+      const size_t capacity = std::min<size_t>(size + std::min(size / 4, kMaxSlack), UINT32_MAX);
       external.data = alloc.reallocate(external.data, external.capacity, capacity);
       external.capacity = static_cast<uint32_t>(capacity);
     }
     char* data = static_cast<char*>(external.data);
-    if (size > external.size) std::memset(data + external.size, 0, size - external.size);
+    pad(data, external.size);
     external.size = static_cast<uint32_t>(size);
     entry_->set_external(external);
     return {data, size};
@@ -113,7 +121,7 @@ std::span<char> StringValue::reshape(size_t size) {
   if (size > Entry::kMaxInlineString) {
     char* data = static_cast<char*>(alloc.allocate(size));
     std::copy_n(old.data(), kept, data);
-    std::memset(data + kept, 0, size - kept);
+    pad(data, kept);
     const External external{data, static_cast<uint32_t>(size), static_cast<uint32_t>(SlabAllocator::usable(size))};
     entry_ = entry_ ? keyspace_.resize_payload(key_, entry_, uint8_t(Repr::kRawExternal), sizeof(External))
                     : keyspace_.create(key_, Type::kString, uint8_t(Repr::kRawExternal), sizeof(External));
@@ -125,7 +133,7 @@ std::span<char> StringValue::reshape(size_t size) {
                   : keyspace_.create(key_, Type::kString, uint8_t(Repr::kRawInline), size);
   char* data = entry_->payload_data();
   if (integer) std::copy_n(old.data(), kept, data);  // `old` is in scratch
-  std::memset(data + kept, 0, size - kept);
+  pad(data, kept);
   return {data, size};
 }
 
@@ -142,7 +150,7 @@ size_t StringValue::set_range(size_t offset, std::string_view bytes) {
   const size_t old_size = size();
   if (bytes.empty()) return old_size;
   const Range range{offset, bytes.size()};
-  const std::span<char> text = writable(offset + bytes.size(), {&range, 1});
+  const std::span<char> text = writable(offset + bytes.size(), {&range, 1}, offset);
   copy_bytes(bytes, text.data() + offset);
   return text.size();
 }
@@ -177,11 +185,15 @@ std::span<char> StringValue::writable(size_t min_size) {
 }
 
 std::span<char> StringValue::writable(size_t min_size, std::span<const Range> ranges) {
+  return writable(min_size, ranges, SIZE_MAX);
+}
+
+std::span<char> StringValue::writable(size_t min_size, std::span<const Range> ranges, size_t filled_from) {
   keyspace_.before_change(key_);
   if (ranges.empty() && min_size > size()) before_write({size(), 0});
   for (const Range& range : ranges) before_write(range);
   Keyspace::Charge charge(keyspace_, key_.slot);
-  return reshape(std::max(size(), min_size));
+  return reshape(std::max(size(), min_size), filled_from);
 }
 
 }  // namespace guccho::store

@@ -37,10 +37,11 @@ class StringValue {
   void assign(std::string_view bytes);
   // Replaces the bytes, kept as plain text even where an integer or a short form could hold them (PFADD, PFMERGE).
   void assign_text(std::string_view bytes);
+  // The same for a caller that fills all `size` bytes of the result.
+  std::span<char> overwrite(size_t size);
   // Makes the absent key an empty string with room for `size` bytes, so that append() moves nothing up to that size.
   void reserve(size_t size);
-  // Adds at the end and returns the new size. Amortised constant time a byte: large strings double up to 1 MiB of
-  // slack.
+  // Adds at the end and returns the new size. Amortised constant time a byte.
   size_t append(std::string_view tail);
   // Writes at `offset`, padding with zero bytes, and returns the new size. An empty `bytes` changes nothing
   // and makes no key. Neither this nor append() may be given a view into the same value.
@@ -58,7 +59,8 @@ class StringValue {
  private:
   void before_write(Range range);
   void restore(size_t size, size_t offset, std::string_view bytes);
-  std::span<char> reshape(size_t size);
+  std::span<char> writable(size_t min_size, std::span<const Range> ranges, size_t filled_from);
+  std::span<char> reshape(size_t size, size_t filled_from = SIZE_MAX);
 
   Keyspace& keyspace_;
   const KeyRef key_;

@@ -275,6 +275,31 @@ void RankTree::remove(const ScoredItem* item, SlabAllocator& alloc) {
   remove_at(path, alloc);
 }
 
+size_t RankTree::take(size_t rank, std::span<ScoredItem*> out, SlabAllocator& alloc) {
+  Path path;
+  void* node = root_;
+  for (int level = height_ - 1; level >= 0; --level) {
+    auto* inner = static_cast<Inner*>(node);
+    size_t index = 0;
+    for (; rank >= inner->children()[index].count; ++index) rank -= inner->children()[index].count;
+    path.steps[level] = {inner, index};
+    node = inner->children()[index].node;
+  }
+  Leaf& leaf = *(path.leaf = static_cast<Leaf*>(node));
+  path.index = rank;
+  const size_t count = std::min(out.size(), leaf.size - rank);
+  std::copy_n(leaf.items() + rank, count, out.begin());
+  // remove_at() takes the one that is left, and mends the tree.
+  const size_t others = count - 1;
+  std::shift_left(leaf.scores() + rank, leaf.scores() + leaf.size, static_cast<ptrdiff_t>(others));
+  std::shift_left(leaf.items() + rank, leaf.items() + leaf.size, static_cast<ptrdiff_t>(others));
+  leaf.size = static_cast<uint16_t>(leaf.size - others);
+  size_ -= others;
+  add_to_counts(path, 0 - others);
+  remove_at(path, alloc);
+  return count;
+}
+
 bool RankTree::remove_at(Path& path, SlabAllocator& alloc) {
   --size_;
   add_to_counts(path, size_t(-1));

@@ -12,6 +12,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
+#include <span>
 #include <string_view>
 
 #include "node/store/slab.h"
@@ -97,6 +98,8 @@ class RankTree {
   // The same for an item that is greater than all others: nothing is compared.
   void append(ScoredItem* item, SlabAllocator& alloc);
   void remove(const ScoredItem* item, SlabAllocator& alloc);
+  // Moves items from this rank on into `out`, as far as their leaf goes. Returns how many: at least one.
+  size_t take(size_t rank, std::span<ScoredItem*> out, SlabAllocator& alloc);
   // Gives an item that is there another score.
   void change_score(ScoredItem* item, double score, SlabAllocator& alloc);
 

@@ -1,6 +1,8 @@
 // Keeping the two sides of a big sorted set in step.
 #include "node/types/zset/zset_tree.h"
 
+#include <algorithm>
+#include <array>
 #include <new>
 
 namespace guccho::store {
@@ -26,14 +28,30 @@ void ZsetTree::append(double score, std::string_view member, SlabAllocator& allo
   by_rank.append(make_item(score, member, hash_bytes(member), alloc), alloc);
 }
 
-void ZsetTree::remove(ScoredItem* item, SlabAllocator& alloc) {
-  const uint64_t member_hash = hash_bytes(item->member());
+void ZsetTree::free_item(ScoredItem* item, uint64_t member_hash, SlabAllocator& alloc) {
   before_element_change(member_hash);
-  by_rank.remove(item, alloc);
   by_name.remove(member_hash, item, alloc);
   const size_t size = item->allocation_size();
   item_bytes_ -= SlabAllocator::footprint(size);
   alloc.free(item, size);
+}
+
+void ZsetTree::remove(ScoredItem* item, SlabAllocator& alloc) {
+  by_rank.remove(item, alloc);
+  free_item(item, hash_bytes(item->member()), alloc);
+}
+
+// In groups, so that the waits for memory overlap.
+void ZsetTree::remove_ranks(size_t first, size_t count, SlabAllocator& alloc) {
+  std::array<ScoredItem*, 64> items;
+  std::array<uint64_t, items.size()> hashes;
+  while (count > 0) {
+    const size_t taken = by_rank.take(first, std::span(items).first(std::min(count, items.size())), alloc);
+    for (size_t i = 0; i < taken; ++i) prefetch(items[i]);
+    for (size_t i = 0; i < taken; ++i) by_name.prefetch(hashes[i] = hash_bytes(items[i]->member()));
+    for (size_t i = 0; i < taken; ++i) free_item(items[i], hashes[i], alloc);
+    count -= taken;
+  }
 }
 
 void ZsetTree::change_score(ScoredItem* item, uint64_t member_hash, double score, SlabAllocator& alloc) {
@@ -43,18 +61,19 @@ void ZsetTree::change_score(ScoredItem* item, uint64_t member_hash, double score
 
 ZsetTree* ZsetTree::copy(SlabAllocator& alloc) const {
   ZsetTree* made = make_zset_tree(alloc);
+  made->by_name.reserve(elements(), alloc);
   for (auto at = by_rank.at(0); at.valid(); at.next()) made->append(at.item().score(), at.item().member(), alloc);
   return made;
 }
 
 bool ZsetTree::drain(size_t& budget, SlabAllocator& alloc) {
-  const auto free_item = [&alloc](void* item) {
+  const auto free_one = [&alloc](void* item) {
     const size_t size = static_cast<ScoredItem*>(item)->allocation_size();
     alloc.free(item, size);
     return free_cost(size);
   };
   // Once the table is gone this does nothing.
-  if (by_name.drain(drained_, budget, alloc, free_item)) return true;
+  if (by_name.drain(drained_, budget, alloc, free_one)) return true;
   if (by_rank.drain(budget, alloc)) return true;
   this->~ZsetTree();
   alloc.free(this, sizeof(ZsetTree));

@@ -37,12 +37,15 @@ class ZsetTree final : public Structure {
   // The same for one greater than all others.
   void append(double score, std::string_view member, SlabAllocator& alloc);
   void remove(ScoredItem* item, SlabAllocator& alloc);
+  void remove_ranks(size_t first, size_t count, SlabAllocator& alloc);
   void change_score(ScoredItem* item, uint64_t member_hash, double score, SlabAllocator& alloc);
 
  private:
   friend class ZsetLoader;
 
   ScoredItem* make_item(double score, std::string_view member, uint64_t member_hash, SlabAllocator& alloc);
+  // It has left by_rank.
+  void free_item(ScoredItem* item, uint64_t member_hash, SlabAllocator& alloc);
 
   size_t item_bytes_ = 0;  // footprints of the items
   uint32_t drained_ = 0;   // where drain() goes on in the table

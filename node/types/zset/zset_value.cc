@@ -5,11 +5,10 @@
 #include <charconv>
 #include <cmath>
 #include <string>
-#include <unordered_set>
 #include <vector>
 
 #include "node/base/real.h"
-#include "node/store/name_hash.h"
+#include "node/store/distinct_names.h"
 #include "node/types/zset/zset_tree.h"
 
 namespace guccho::store {
@@ -33,28 +32,42 @@ double score_at(const Listpack& pack, size_t position) {
   return element.integer ? static_cast<double>(*element.integer) : parse_real(element.bytes).value_or(0);
 }
 
-// How many pairs of the block satisfy `before`, which those do that come first.
+// How many pairs satisfy `before`, up to the first that does not.
 template <class Before>
 size_t count_pairs(const Listpack& pack, const Before& before) {
   size_t count = 0;
-  for (size_t at = pack.first(); at != Listpack::kEnd; ++count) {
-    const size_t score_position = pack.next(at);
-    if (!before(at, score_position)) break;
-    at = pack.next(score_position);
-  }
+  for (size_t at = pack.first(); at != Listpack::kEnd && before(at); at = pack.skip(at, 2)) ++count;
   return count;
+}
+
+struct PairPlace {
+  size_t rank;
+  size_t position;
+};
+
+// The first pair whose member, at its position, does not satisfy `before`. Those that do must come first. To read a score
+// costs more than to step over it, so few are read.
+template <class Before>
+PairPlace first_pair_not(const Listpack& pack, const Before& before) {
+  PairPlace place{0, pack.first()};
+  if (place.position == Listpack::kEnd || !before(place.position)) return place;
+  if (before(pack.previous(pack.previous(Listpack::kEnd)))) return {pack.count() / 2, Listpack::kEnd};
+  // `place` stays at a pair that satisfies it.
+  for (const size_t stride : {8UL, 1UL}) {
+    for (size_t ahead; (ahead = pack.skip(place.position, 2 * stride)) != Listpack::kEnd && before(ahead);)
+      place = {place.rank + stride, ahead};
+  }
+  return {place.rank + 1, pack.skip(place.position, 2)};
 }
 
 // Where a new pair goes.
 size_t place_for(const Listpack& pack, const ScoredMember& pair) {
   IntText scratch;
-  for (size_t at = pack.first(); at != Listpack::kEnd;) {
-    const size_t score_position = pack.next(at);
-    const double score = score_at(pack, score_position);
-    if (pair.score < score || (pair.score == score && pair.member < pack.get(at).text(scratch))) return at;
-    at = pack.next(score_position);
-  }
-  return Listpack::kEnd;
+  const auto before = [&](size_t at) {
+    const double score = score_at(pack, pack.next(at));
+    return score < pair.score || (score == pair.score && pack.get(at).text(scratch) <= pair.member);
+  };
+  return first_pair_not(pack, before).position;
 }
 
 void append_pair(ListpackBlock& block, const ScoredMember& pair) {
@@ -131,7 +144,7 @@ std::optional<double> ZsetView::score(std::string_view member) const {
   if (!entry_) return std::nullopt;
   if (packed()) {
     const Listpack pack = listpack_of(*entry_);
-    const size_t at = pack.find_every_second(pack.first(), member);
+    const size_t at = pack.find_every_second(member);
     if (at == Listpack::kEnd) return std::nullopt;
     return score_at(pack, pack.next(at));
   }
@@ -144,9 +157,9 @@ std::optional<size_t> ZsetView::rank(std::string_view member) const {
   if (!entry_) return std::nullopt;
   if (packed()) {
     const Listpack pack = listpack_of(*entry_);
-    const size_t found = pack.find_every_second(pack.first(), member);
+    const size_t found = pack.find_every_second(member);
     if (found == Listpack::kEnd) return std::nullopt;
-    return count_pairs(pack, [found](size_t at, size_t) { return at != found; });
+    return *pack.index_of(found) / 2;
   }
   const ScoredItem* item = tree().find(member);
   if (!item) return std::nullopt;
@@ -157,14 +170,14 @@ size_t ZsetView::count_below(double score) const {
   if (!entry_) return 0;
   if (!packed()) return tree().by_rank.count_below(score);
   const Listpack pack = listpack_of(*entry_);
-  return count_pairs(pack, [&](size_t, size_t at) { return score_at(pack, at) < score; });
+  return first_pair_not(pack, [&](size_t at) { return score_at(pack, pack.next(at)) < score; }).rank;
 }
 
 size_t ZsetView::count_to(double score) const {
   if (!entry_) return 0;
   if (!packed()) return tree().by_rank.count_to(score);
   const Listpack pack = listpack_of(*entry_);
-  return count_pairs(pack, [&](size_t, size_t at) { return score_at(pack, at) <= score; });
+  return first_pair_not(pack, [&](size_t at) { return score_at(pack, pack.next(at)) <= score; }).rank;
 }
 
 size_t ZsetView::count_members_below(std::string_view member) const {
@@ -172,7 +185,7 @@ size_t ZsetView::count_members_below(std::string_view member) const {
   if (!packed()) return tree().by_rank.count_members_below(member);
   const Listpack pack = listpack_of(*entry_);
   IntText scratch;
-  return count_pairs(pack, [&](size_t at, size_t) { return pack.get(at).text(scratch) < member; });
+  return count_pairs(pack, [&](size_t at) { return pack.get(at).text(scratch) < member; });
 }
 
 size_t ZsetView::count_members_to(std::string_view member) const {
@@ -180,24 +193,14 @@ size_t ZsetView::count_members_to(std::string_view member) const {
   if (!packed()) return tree().by_rank.count_members_to(member);
   const Listpack pack = listpack_of(*entry_);
   IntText scratch;
-  return count_pairs(pack, [&](size_t at, size_t) { return pack.get(at).text(scratch) <= member; });
+  return count_pairs(pack, [&](size_t at) { return pack.get(at).text(scratch) <= member; });
 }
 
 ZsetCursor ZsetView::at(size_t rank) const {
   if (!entry_) return {Listpack(std::string_view()), Listpack::kEnd};
   if (!packed()) return ZsetCursor(tree().by_rank.at(rank));
   const Listpack pack = listpack_of(*entry_);
-  const size_t pairs = pack.count() / 2;
-  if (rank >= pairs) return {pack, Listpack::kEnd};
-  // From the nearer end.
-  if (rank < pairs / 2) {
-    ZsetCursor cursor(pack, pack.first());
-    for (; rank > 0; --rank) cursor.next();
-    return cursor;
-  }
-  ZsetCursor cursor(pack, Listpack::kEnd);
-  for (; rank < pairs; ++rank) cursor.previous();
-  return cursor;
+  return {pack, rank < pack.count() / 2 ? pack.position_of(2 * rank) : Listpack::kEnd};
 }
 
 uint64_t ZsetView::scan(uint64_t cursor, size_t count, const Visit& visit) const {
@@ -241,7 +244,7 @@ void ZsetValue::create(size_t member_size) {
 
 ZsetValue::Added ZsetValue::add_packed(double score, std::string_view member, const Condition& condition) {
   const Listpack pack = listpack_of(*entry_);
-  if (const size_t at = pack.find_every_second(pack.first(), member); at != Listpack::kEnd) {
+  if (const size_t at = pack.find_every_second(member); at != Listpack::kEnd) {
     const Added added = decide(score_at(pack, pack.next(at)), score, condition);
     if (added.outcome != Outcome::kUpdated) return added;
     ListpackBlock block(entry_->external(), keyspace_.allocator());
@@ -295,6 +298,7 @@ ZsetValue::Added ZsetValue::add_to_tree(double score, std::string_view member, c
 void ZsetValue::convert_to_tree() {
   SlabAllocator& alloc = keyspace_.allocator();
   ZsetTree* zset = make_zset_tree(alloc);
+  zset->by_name.reserve(size(), alloc);
   for (ZsetCursor each = at(0); each.valid(); each.next()) {
     zset->append(each.score(), each.member(), alloc);
   }
@@ -308,7 +312,7 @@ bool ZsetValue::erase(std::string_view member) {
   if (!entry_) return false;
   if (packed()) {
     const Listpack pack = listpack_of(*entry_);
-    const size_t at = pack.find_every_second(pack.first(), member);
+    const size_t at = pack.find_every_second(member);
     if (at == Listpack::kEnd) return false;
     keyspace_.before_change(key_);
     Keyspace::Charge charge(keyspace_, key_.slot);
@@ -337,11 +341,11 @@ void ZsetValue::erase_ranks(size_t first, size_t count) {
     own_entry_->set_external(block.external());
     return;
   }
-  for (; count > 0; --count) {
-    ScoredItem& item = own_tree().by_rank.at(first).item();
-    journal_score(item.member(), item.score());
-    own_tree().remove(&item, keyspace_.allocator());
+  if (Journal::of_elements() != nullptr) {
+    ZsetCursor each = at(first);
+    for (size_t left = count; left > 0; --left, each.next()) journal_score(each.member(), each.score());
   }
+  own_tree().remove_ranks(first, count, keyspace_.allocator());
 }
 
 // ---- whole sets ----
@@ -359,6 +363,7 @@ Entry* make_zset(Keyspace& keyspace, const KeyRef& key, std::span<const ScoredMe
   }
   Entry* entry = keyspace.create(key, Type::kZset, kTree, sizeof(External));
   ZsetTree* zset = make_zset_tree(alloc);
+  zset->by_name.reserve(members.size(), alloc);
   for (const ScoredMember& each : members) zset->append(each.score, each.member, alloc);
   entry->set_external(External::of(zset));
   return entry;
@@ -393,19 +398,19 @@ Entry* adopt_packed_zset(Keyspace& keyspace, const KeyRef& key, std::string_view
 
 bool valid_packed_zset(std::string_view listpack) {
   const Listpack pack(listpack);
-  std::unordered_set<std::string, store::NameHash> members;
-  std::optional<ScoredMember> last;
-  for (size_t at = pack.first(); at != Listpack::kEnd;) {
-    const size_t score_position = pack.next(at);
-    if (score_position == Listpack::kEnd) return false;
-    const ListpackElement score = pack.get(score_position);
-    if (!score.integer && !parse_real(score.bytes)) return false;
-    IntText scratch;
-    const auto [member, is_new] = members.emplace(pack.get(at).text(scratch));
-    const ScoredMember pair{score_at(pack, score_position), *member};
-    if (!is_new || (last && !(*last < pair))) return false;
-    last = pair;
-    at = pack.next(score_position);
+  if (pack.count() % 2 != 0) return false;
+  std::vector<IntText> printed(pack.count() / 2);
+  std::vector<ScoredMember> members;
+  members.reserve(printed.size());
+  DistinctNames names(printed.size());
+  for (size_t at = pack.first(); at != Listpack::kEnd; at = pack.skip(at, 2)) {
+    const ListpackElement text = pack.get(pack.next(at));
+    const std::optional<double> score = text.integer ? static_cast<double>(*text.integer) : parse_real(text.bytes);
+    if (!score) return false;
+    const ScoredMember pair{*score, pack.get(at).text(printed[members.size()])};
+    if (!members.empty() && !(members.back() < pair)) return false;
+    if (names.index_of(pair.member, [&members](size_t i) { return members[i].member; }) != members.size()) return false;
+    members.push_back(pair);
   }
   return true;
 }

@@ -142,5 +142,23 @@ TEST(HyperLogLog, DamagedRunsAreRefused) {
   EXPECT_GT(refused, 10'000);
 }
 
+// Low values in neighbouring registers make runs join and split.
+TEST(HyperLogLog, RaisingAllGivesTheBytesOfRaisingOneByOne) {
+  Rng rng(5);
+  for (int round = 0; round < 300 && !HasFailure(); ++round) {
+    const uint64_t span = 8 + rng.below(round % 3 == 0 ? HyperLogLog::kRegisters - 8 : 200);
+    std::string all = HyperLogLog::empty();
+    HyperLogLog::Registers registers{};
+    for (uint64_t left = rng.below(1500); left > 0; --left) {
+      raise_if_lower(all, {static_cast<uint16_t>(rng.below(span)), static_cast<uint8_t>(1 + rng.below(2))});
+      registers[rng.below(span)] = static_cast<uint8_t>(1 + rng.below(3));
+    }
+    std::string each = all;
+    for (size_t i = 0; i < span; ++i) raise_if_lower(each, {static_cast<uint16_t>(i), registers[i]});
+    ASSERT_TRUE(HyperLogLog::raise_all(all, registers, kMaxSparse));
+    EXPECT_TRUE(all == each) << round;
+  }
+}
+
 }  // namespace
 }  // namespace guccho::store

@@ -337,7 +337,7 @@ TEST(DefragmentEffort, GrowsBetweenTheThresholds) {
 }
 
 bool fragmented(const Keyspace& keyspace) {
-  return defragment_effort({}, keyspace.used_bytes(), keyspace.held_bytes()) != 0;
+  return defragment_effort({}, keyspace.used_bytes(), keyspace.occupied_bytes()) != 0;
 }
 
 TEST_F(OneKeyspace, DefragmentationGivesSparsePagesBack) {

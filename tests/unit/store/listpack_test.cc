@@ -122,7 +122,7 @@ TEST(ListpackTest, FindsEverySecondByText) {
   const Listpack pack = block.view();
   IntText scratch;
   const auto value = [&](std::string_view field) -> std::string {
-    const size_t at = pack.find_every_second(pack.first(), field);
+    const size_t at = pack.find_every_second(field);
     return at == Listpack::kEnd ? "none" : std::string(pack.get(pack.next(at)).text(scratch));
   };
   EXPECT_EQ(value("f"), "v");
@@ -162,6 +162,47 @@ TEST(ListpackTest, HasRoomUpToAGibibyte) {
   EXPECT_FALSE(block.view().has_room(Listpack::kMaxSize));
   EXPECT_FALSE(block.view().has_room(size_t{1} << 32));
   block.release();
+}
+
+// The texts are parts of each other, and some look like the head of an element.
+TEST(Listpack, ASearchFindsWhatAWalkFinds) {
+  SlabAllocator alloc;
+  Rng rng(3);
+  const auto random_text = [&rng] {
+    std::string text(rng.below(8) == 0 ? 60 + rng.below(8) : rng.below(6), 'a');
+    for (size_t i = 0; i < std::min<size_t>(text.size(), 5); ++i) text[i] = "a1\x83"[rng.below(3)];
+    return text;
+  };
+  for (int round = 0; round < 200; ++round) {
+    std::vector<std::string> texts(6 * rng.below(20));
+    ListpackBlock block = ListpackBlock::make(alloc);
+    for (std::string& text : texts) block.append(text = random_text());
+    const Listpack pack = block.view();
+    for (int search = 0; search < 100; ++search) {
+      const std::string text = random_text();
+      const auto expected = [&](size_t every) {
+        size_t index = 0;
+        while (index < texts.size() && texts[index] != text) index += every;
+        return index < texts.size() ? pack.position_of(index) : Listpack::kEnd;
+      };
+      ASSERT_EQ(pack.find(text), expected(1));
+      ASSERT_EQ(pack.find_every_second(text), expected(2));
+      ASSERT_EQ(pack.find_every_third(text), expected(3));
+    }
+    block.release();
+  }
+}
+
+TEST(Listpack, ASearchFindsAShortTextWithALongHead) {
+  using namespace std::string_literals;
+  SlabAllocator alloc;
+  const std::string filler = "\xbf"s + std::string(63, 'x') + "\x40";
+  for (const std::string& element : {"\xe0\x04name\x06"s, "\xf0\x04\0\0\0name\x09"s}) {
+    ListpackBlock block = ListpackBlock::wrap(filler + filler + element + filler, 4, alloc);
+    ASSERT_TRUE(Listpack::valid(bytes_of(block)));
+    EXPECT_EQ(block.view().index_of(block.view().find("name")), 2U);
+    block.release();
+  }
 }
 
 }  // namespace

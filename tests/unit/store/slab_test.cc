@@ -69,6 +69,21 @@ TEST_F(SlabTest, RandomLifetimesKeepContentsApart) {
   EXPECT_LE(alloc.held(), 4 * system_page_size());
 }
 
+TEST_F(SlabTest, FreePagesStayWhileTheyAreNeededAndGoBackAfterwards) {
+  constexpr size_t kBytes = size_t{8} << 20;
+  for (const size_t size : {size_t{1000}, size_t{100'000}}) {
+    std::vector<void*> objects(kBytes / size);
+    for (int call = 0; call < 40; ++call) {
+      for (void*& object : objects) object = alloc.allocate(size);
+      for (void* object : objects) alloc.free(object, size);
+      alloc.release_some();
+      ASSERT_GT(alloc.held(), kBytes * 9 / 10);
+    }
+    for (int call = 0; call < 60; ++call) alloc.release_some();
+    EXPECT_LT(alloc.held(), kBytes / 4);
+  }
+}
+
 TEST_F(SlabTest, EmptyPagesServeAnotherClass) {
   std::vector<void*> objects;
   for (int i = 0; i < 100000; ++i) objects.push_back(alloc.allocate(40));
@@ -99,7 +114,8 @@ TEST_F(SlabTest, MovingOutOfSparsePagesGivesThemBack) {
     alloc.free(object, 40);
     object = moved;
   }
-  EXPECT_LT(alloc.held(), alloc.used() * 3 / 2 + SlabAllocator::kMaxResidentFree * SlabAllocator::kPageSize);
+  for (int step = 0; step < 80; ++step) alloc.release_some();
+  EXPECT_LT(alloc.held(), alloc.used() * 3 / 2 + SlabAllocator::kSparePages * SlabAllocator::kPageSize);
   for (void* object : left) alloc.free(object, 40);
   EXPECT_EQ(alloc.used(), 0u);
 }
@@ -160,7 +176,8 @@ TEST_F(SlabTest, TellsOfPartsThatAreFullUnlessSomethingOfThemWentBack) {
   fill_pages(kHugePage / kPage);
   EXPECT_TRUE(alloc.has_filled_parts());
   for (void* object : objects) alloc.free(object, 1024);
-  EXPECT_FALSE(alloc.has_filled_parts()) << "pages beyond those kept for reuse went back";
+  alloc.release_free();
+  EXPECT_FALSE(alloc.has_filled_parts());
 }
 
 TEST_F(SlabTest, ReallocateKeepsTheContents) {

@@ -211,6 +211,27 @@ TEST_F(TableTest, ScanWithoutChangesSeesEachOnceInHashOrder) {
   EXPECT_GT(steps, 300u);
 }
 
+TEST_F(TableTest, AReservedTableAndItsCopyGrowAndShrinkAsOthersDo) {
+  for (const int reserved : {1, 112, 113, 5000}) {
+    table.reserve(static_cast<size_t>(reserved), alloc);
+    for (int n = 0; n < reserved; ++n) insert(n, hash_of(n));
+    Table<Item, ItemTraits> original = std::move(table);
+    table = {};
+    table.copy_from(original, alloc, [](const void* item) { return const_cast<void*>(item); });
+    EXPECT_EQ(table.structure_bytes(), original.structure_bytes());
+    uint32_t resume = 0;
+    size_t budget = SIZE_MAX;
+    original.drain(resume, budget, alloc, [](void*) { return size_t{1}; });
+    for (int n = reserved; n < 2 * reserved; ++n) insert(n, hash_of(n));
+    check();
+    for (int n = 0; n < 2 * reserved; ++n) {
+      ASSERT_NE(find(n, hash_of(n)), nullptr);
+      erase(n, hash_of(n));
+    }
+    EXPECT_EQ(alloc.used(), 0U);
+  }
+}
+
 TEST_F(TableTest, EqualHashesCostTimeNotMemory) {
   for (int n = 0; n < 3000; ++n) insert(n, 0x123456789abcdef0);
   EXPECT_LT(table.structure_bytes(), 3000u * 16);

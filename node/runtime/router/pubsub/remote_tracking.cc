@@ -38,6 +38,12 @@ void RemoteTracking::remember(const Connection& c, const commands::CommandSpec& 
   keep_limit();
 }
 
+void RemoteTracking::look_after_table() {
+  constexpr size_t kMostFreed = 4096;
+  table_.free_some(kMostFreed);
+  keep_limit();  // a limit may have been lowered
+}
+
 void RemoteTracking::keep_limit() {
   const uint64_t limit = worker_.config().tracking_table_max_keys;
   const size_t workers = worker_.node().workers.size();

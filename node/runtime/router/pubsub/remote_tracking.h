@@ -40,6 +40,7 @@ class RemoteTracking {
   void all_changed();
   // Invalidates keys while the table has too many, or takes too much memory.
   void keep_limit();
+  void look_after_table();
 
  private:
   std::vector<Connection*> clients() const;

@@ -67,7 +67,22 @@ void ReadAhead::expect(Ahead::Command& command, std::span<const std::string_view
   const size_t at = element < 0 ? args.size() - static_cast<size_t>(-element) : static_cast<size_t>(element);
   command.element = element != 0 && at < args.size() ? args[at] : std::string_view();
   command.data->prefetch_table(*command.key);
+  if (command.spec->has(commands::kWrite)) command.data->prefetch_counters(slot);
   expected_.push_back(&command);
+}
+
+// A command with many keys fetches them itself (commands/each_key.h).
+void ReadAhead::expect_further_keys(const commands::CommandSpec& spec, std::span<const std::string_view> args, Database db) {
+  constexpr ptrdiff_t kMostArguments = 6;
+  if (spec.first_key < 1 || spec.key_step < 1 || std::ssize(args) > kMostArguments) return;
+  const ptrdiff_t last = spec.last_key < 0 ? std::ssize(args) + spec.last_key : spec.last_key;
+  for (ptrdiff_t at = spec.first_key; at <= last && at < std::ssize(args); at += spec.key_step) {
+    if (at == 1 || further_count_ == further_.size()) continue;
+    Ahead::Command& further = further_[further_count_++];
+    further.spec = &spec;
+    const auto from_key = args.subspan(static_cast<size_t>(at) - 1, 2);
+    expect(further, from_key, key_slot(from_key[1]), db);
+  }
 }
 
 void ReadAhead::expect(Ahead& ahead, Database db) {
@@ -85,6 +100,7 @@ void ReadAhead::expect(Ahead& ahead, Database db) {
     if (named != nullptr && (named->parent != nullptr || !named->subcommands.empty())) named = nullptr;
     command.key.reset();
     if (args.size() >= 2) expect(command, args, key_slot(args[1]), db);
+    if (command.spec != nullptr && !command.spec->one_key) expect_further_keys(*command.spec, args, db);
   }
 }
 
@@ -101,6 +117,7 @@ void ReadAhead::fetch_expected() {
     for (const auto stage : kStages) stage(expected_);
   }
   expected_.clear();
+  further_count_ = 0;
 }
 
 // Each stage holds one partition at a time, so no other worker waits while the memory arrives.

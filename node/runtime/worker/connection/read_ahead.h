@@ -44,6 +44,7 @@ class ReadAhead {
 
   void expect(Ahead& ahead, Database db);
   void expect(Ahead::Command& command, std::span<const std::string_view> args, Slot slot, Database db);
+  void expect_further_keys(const commands::CommandSpec& spec, std::span<const std::string_view> args, Database db);
   void fetch_expected();
   void fetch_briefly();
 
@@ -52,7 +53,9 @@ class ReadAhead {
   size_t gathered_count_ = 0;
   size_t gathered_run_ = 0;  // how many of these have had their turn
   std::vector<Ahead::Command*> expected_;
-  PartitionSet partitions_;  // of these
+  PartitionSet partitions_;                  // of these
+  std::array<Ahead::Command, 256> further_;  // for keys behind the first argument
+  size_t further_count_ = 0;
   std::array<Gathered, kGathered> gathered_;
 };
 

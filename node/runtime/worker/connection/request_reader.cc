@@ -56,6 +56,10 @@ void RequestReader::consume_request(size_t bytes, size_t arguments) {
   query_.consume(bytes);
   c_.numbering.keeps_read = arguments == 0;
   c_.numbering.next += arguments != 0 ? 1 : 0;
+  // A long value often has short commands around it, such as MULTI or EXPIRE.
+  constexpr uint8_t kMostShortRequests = 4;
+  if (bytes < kLongRequest && (!sends_long_values_ || ++short_requests_ <= kMostShortRequests)) return;
+  short_requests_ = 0;
   sends_long_values_ = bytes >= kLongRequest && bytes <= kLongRead && bytes >= arguments * kLongArgument;
   tries_direct_read_ = bytes >= kLeastDirect;
 }

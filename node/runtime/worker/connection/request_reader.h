@@ -21,7 +21,7 @@ class RequestReader {
 
   // After a request of this size, the next ones are read in long stretches through the worker's spare buffer. Many
   // short arguments gain nothing by that, and a request above kLongRead goes into a buffer of its own size.
-  static constexpr size_t kLongRequest = 8 * 1024;
+  static constexpr size_t kLongRequest = 4 * 1024;
   static constexpr size_t kLongArgument = 256;  // on average
   static constexpr size_t kLongRead = 320 * 1024;
   // From this size on, a saved copy outweighs the further system calls of direct_read.cc.
@@ -88,7 +88,8 @@ class RequestReader {
   Ahead* ahead_ = nullptr;  // what look_ahead() found, until the next look at the buffer
   bool processing_ = false;
   bool is_in_nested_turn_ = false;  // the commands that run now
-  bool sends_long_values_ = false;  // by its last request
+  uint8_t short_requests_ = 0;      // since the last long one
+  bool sends_long_values_ = false;  // by its last requests
   bool tries_direct_read_ = false;  // likewise
   bool awaits_value_ = false;       // see wake_at()
   bool sends_little_ = true;        // no read has filled its buffer

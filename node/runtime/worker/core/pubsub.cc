@@ -25,15 +25,15 @@ void SubscriptionDirectory::change(bool sharded, uint16_t worker, std::string_vi
   Space& s = space(sharded);
   Stripe& stripe = s.stripes[stripe_of(channel)];
   std::lock_guard lock(stripe.mutex);
-  auto it = stripe.channels.find(channel);
-  if (it == stripe.channels.end()) {
-    if (by < 0) return;
-    it = stripe.channels.emplace(std::string(channel), std::vector<uint32_t>(workers_)).first;
+  if (by < 0 && !stripe.channels.contains(channel)) return;
+  std::vector<uint32_t>& counts = stripe.channels[channel];
+  if (counts.empty()) {
+    counts.resize(workers_);
     s.channels.fetch_add(1);
   }
-  it->second[worker] += static_cast<uint32_t>(by);
-  if (std::ranges::any_of(it->second, [](uint32_t n) { return n != 0; })) return;
-  stripe.channels.erase(it);
+  counts[worker] += static_cast<uint32_t>(by);
+  if (std::ranges::any_of(counts, [](uint32_t n) { return n != 0; })) return;
+  stripe.channels.erase(channel);
   s.channels.fetch_sub(1);
 }
 
@@ -43,8 +43,8 @@ uint64_t SubscriptionDirectory::receivers(bool sharded, std::string_view channel
   if (s.channels.load() == 0) return 0;
   const Stripe& stripe = s.stripes[stripe_of(channel)];
   std::lock_guard lock(stripe.mutex);
-  const auto it = stripe.channels.find(channel);
-  return it == stripe.channels.end() ? 0 : add_receivers(it->second, workers);
+  const std::vector<uint32_t>* counts = stripe.channels.find(channel);
+  return counts == nullptr ? 0 : add_receivers(*counts, workers);
 }
 
 uint64_t SubscriptionDirectory::subscribers(bool sharded, std::string_view channel) const {
@@ -56,16 +56,12 @@ uint64_t SubscriptionDirectory::subscribers(bool sharded, std::string_view chann
 
 void SubscriptionDirectory::change_pattern(uint16_t worker, std::string_view pattern, int64_t by) {
   std::lock_guard lock(patterns_mutex_);
-  auto it = patterns_.find(pattern);
-  if (it == patterns_.end() && by < 0) return;
-  auto changed = std::make_shared<Pattern>(
-      it != patterns_.end() ? *it->second : Pattern{std::string(pattern), std::vector<uint32_t>(workers_)});
+  if (by < 0 && !patterns_.contains(pattern)) return;
+  std::shared_ptr<const Pattern>& known = patterns_[pattern];
+  auto changed = std::make_shared<Pattern>(known ? *known : Pattern{std::string(pattern), std::vector<uint32_t>(workers_)});
   changed->counts[worker] += static_cast<uint32_t>(by);
-  if (std::ranges::all_of(changed->counts, [](uint32_t n) { return n == 0; })) {
-    patterns_.erase(it);
-  } else {
-    patterns_.insert_or_assign(std::string(pattern), std::move(changed));
-  }
+  known = changed;
+  if (std::ranges::all_of(changed->counts, [](uint32_t n) { return n == 0; })) patterns_.erase(pattern);
   pattern_list_.reset();
   patterns_version_.fetch_add(1, std::memory_order_release);
 }
@@ -75,7 +71,7 @@ std::pair<std::shared_ptr<const SubscriptionDirectory::Patterns>, uint64_t> Subs
   if (!pattern_list_) {
     Patterns list;
     list.reserve(patterns_.size());
-    for (const auto& [text, pattern] : patterns_) list.push_back(pattern);
+    patterns_.for_each([&](const std::string&, const auto& pattern) { list.push_back(pattern); });
     pattern_list_ = std::make_shared<const Patterns>(std::move(list));
   }
   return {pattern_list_, patterns_version_.load(std::memory_order_relaxed)};
@@ -96,7 +92,7 @@ std::vector<std::string> SubscriptionDirectory::channels(bool sharded) const {
   std::vector<std::string> out;
   for (const Stripe& stripe : space(sharded).stripes) {
     std::lock_guard lock(stripe.mutex);
-    for (const auto& [channel, counts] : stripe.channels) out.push_back(channel);
+    stripe.channels.for_each([&](const std::string& channel, const auto&) { out.push_back(channel); });
   }
   return out;
 }

@@ -10,21 +10,17 @@
 #include <mutex>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <unordered_set>
 #include <utility>
 #include <vector>
 
 #include "node/metrics/snapshot.h"
+#include "node/runtime/worker/core/string_map.h"
 #include "node/slots/slots.h"
-#include "node/store/name_hash.h"
 
 namespace guccho::runtime {
 
 class Connection;
-
-template <class T>
-using StringMap = std::unordered_map<std::string, T, store::NameHash, std::equal_to<>>;
 
 // The subscriptions of one worker's connections. That worker only, or anybody in the exclusive section.
 class LocalSubscriptions {
@@ -75,7 +71,8 @@ class SubscriptionDirectory {
   };
   Space& space(bool sharded) { return spaces_[sharded ? 1 : 0]; }
   const Space& space(bool sharded) const { return spaces_[sharded ? 1 : 0]; }
-  static size_t stripe_of(std::string_view channel) { return store::hash_bytes(channel) % kStripes; }
+  // A stripe's map uses the low bits.
+  static size_t stripe_of(std::string_view channel) { return (store::hash_bytes(channel) >> 32) % kStripes; }
 
   const uint16_t workers_;
   std::array<Space, 2> spaces_;

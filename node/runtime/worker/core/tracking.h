@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <list>
 #include <map>
 #include <memory>
 #include <string>
@@ -41,18 +42,13 @@ class TrackingTable {
   Readers take(std::string_view key);
   // A key of those remembered, by chance; must not be empty.
   std::string any_key();
+  // Forgets all keys at once. free_some() and later additions free their memory.
   void clear();
+  void free_some(size_t most);
 
  private:
-  struct Entry {
-    Readers readers;
-    size_t at = 0;  // place in order_
-  };
-  using Map = StringMap<Entry>;
-  void erase(Map::iterator it);
-
-  Map keys_;
-  std::vector<Map::value_type*> order_;
+  StringMap<Readers> keys_;
+  std::list<StringMap<Readers>> forgotten_;
   size_t items_ = 0;
   size_t name_bytes_ = 0;
   Rng random_{1};

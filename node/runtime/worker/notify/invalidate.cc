@@ -127,6 +127,7 @@ void Tracker::trim_table() {
   const uint64_t share = limit / node_.workers.size() + (worker_.index() < limit % node_.workers.size() ? 1 : 0);
   Partition& partition = worker_.partition();
   TrackingTable& table = partition.readers;
+  table.free_some(kMostAtOnce);
   for (uint64_t i = 0; i < kMostAtOnce && table.is_too_large(node_.workers.size()); ++i)
     invalidate_readers(partition, table.any_key(), 0);
   if (limit == 0 || table.size() <= share) return;

@@ -16,19 +16,22 @@ namespace {
 // One message in the form of each protocol, written when first needed.
 class Frames {
  public:
-  explicit Frames(std::initializer_list<std::string_view> parts) : parts_(parts) {}
+  explicit Frames(std::initializer_list<std::string_view> parts) : count_(parts.size()) {
+    std::ranges::copy(parts, parts_.begin());
+  }
   std::string_view as(resp::Version version) {
     resp::Buffer& b = version == resp::Version::kResp3 ? resp3_ : resp2_;
     if (b.empty()) {
       resp::ReplyWriter writer(b, version);
-      writer.push(parts_.size());
-      for (const std::string_view p : parts_) writer.bulk(p);
+      writer.push(count_);
+      for (const std::string_view p : std::span(parts_).first(count_)) writer.bulk(p);
     }
     return b.view();
   }
 
  private:
-  const std::vector<std::string_view> parts_;
+  std::array<std::string_view, 4> parts_;
+  const size_t count_;
   resp::Buffer resp2_;
   resp::Buffer resp3_;
 };
@@ -71,9 +74,9 @@ StringMap<LocalSubscriptions::Receivers>& of_kind(LocalSubscriptions& s, Subscri
 }
 
 bool remove_from(StringMap<LocalSubscriptions::Receivers>& map, std::string_view name, Connection& c) {
-  const auto it = map.find(name);
-  if (it == map.end() || it->second.erase(&c) == 0) return false;
-  if (it->second.empty()) map.erase(it);
+  LocalSubscriptions::Receivers* receivers = map.find(name);
+  if (receivers == nullptr || receivers->erase(&c) == 0) return false;
+  if (receivers->empty()) map.erase(name);
   return true;
 }
 
@@ -101,7 +104,7 @@ void PubSub::subscribed(Connection& c, SubscriptionKind kind, std::string_view n
     if (c.subscriptions->channels.size() + c.subscriptions->patterns.size() > kMostOfGuest) c.close_soon();
     return;
   }
-  LocalSubscriptions::Receivers& receivers = of_kind(subscriptions_, kind)[std::string(name)];
+  LocalSubscriptions::Receivers& receivers = of_kind(subscriptions_, kind)[name];
   if (receivers.insert(&c).second) bytes_.set(bytes_.get() + bytes_of_subscription(name, receivers.size() == 1));
   change(c, kind, name, 1);
 }
@@ -142,10 +145,10 @@ void PubSub::drop_foreign_shard_channels() {
   if (subscriptions_.shard_channels.empty()) return;
   const cluster::View& view = *worker_.routes().view;
   std::vector<std::string> lost;
-  for (const auto& [channel, receivers] : subscriptions_.shard_channels) {
+  subscriptions_.shard_channels.for_each([&](const std::string& channel, const auto&) {
     const cluster::NodeView* owner = view.owner_of(key_slot(channel));
     if (owner == nullptr || shard_of(*owner) != shard_of(view.self())) lost.push_back(channel);
-  }
+  });
   for (const std::string& channel : lost) {
     const LocalSubscriptions::Receivers receivers = subscriptions_.shard_channels[channel];
     for (Connection* c : receivers) {
@@ -254,30 +257,29 @@ void PubSub::deliver_all(PublishedMessages& messages) {
 
 void PubSub::deliver(const PublishedMessage& m) {
   const auto& channels = m.sharded ? subscriptions_.shard_channels : subscriptions_.channels;
-  if (const auto it = channels.find(m.channel); it != channels.end()) {
+  if (const LocalSubscriptions::Receivers* receivers = channels.find(m.channel)) {
     Frames frames({m.sharded ? "smessage" : "message", m.channel, m.message});
     if (m.sharded && worker_.config().cluster_slot_stats_enabled) [[unlikely]] {
-      const size_t bytes = frames.as(resp::Version::kResp2).size() * it->second.size();
+      const size_t bytes = frames.as(resp::Version::kResp2).size() * receivers->size();
       worker_.stats().slots.add(key_slot(m.channel).value, {.nanos = 0, .bytes_in = 0, .bytes_out = bytes});
     }
-    if (m.sharded) return send_sharded(it->second, m, std::move(frames), worker_.config().client_output_pubsub.hard);
-    send(it->second, m.origin, std::move(frames));
+    if (m.sharded) return send_sharded(*receivers, m, std::move(frames), worker_.config().client_output_pubsub.hard);
+    send(*receivers, m.origin, std::move(frames));
   }
   if (m.sharded) return;
-  for (const auto& [pattern, receivers] : subscriptions_.patterns) {
+  subscriptions_.patterns.for_each([&m](const std::string& pattern, const LocalSubscriptions::Receivers& receivers) {
     if (glob_match(pattern, m.channel)) send(receivers, m.origin, Frames({"pmessage", pattern, m.channel, m.message}));
-  }
+  });
 }
 
 void PubSub::deliver_relayed(SubscriptionKind kind, std::string_view name, std::string_view channel,
                              std::string_view message) {
-  const auto& subscribed = of_kind(subscriptions_, kind);
-  const auto it = subscribed.find(name);
-  if (it == subscribed.end()) return;
+  const LocalSubscriptions::Receivers* receivers = of_kind(subscriptions_, kind).find(name);
+  if (receivers == nullptr) return;
   Frames frames = kind == SubscriptionKind::kPattern
                       ? Frames({"pmessage", name, channel, message})
                       : Frames({kind == SubscriptionKind::kShard ? "smessage" : "message", channel, message});
-  for (Connection* c : it->second) {
+  for (Connection* c : *receivers) {
     if (c->router) c->push_message(frames.as(c->resp));
   }
 }

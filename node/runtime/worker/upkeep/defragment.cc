@@ -80,8 +80,8 @@ void Defragmenter::watch_fragmentation() {
   const auto keyspaces = worker_.databases().all();
   const bool resting = nanos_now() < rest_until_;
   if (effort_ == 0 && !resting) keyspace_ = keyspaces[looks_++ % keyspaces.size()].get();
-  const unsigned effort = store::defragment_effort(policy, keyspace_->used_bytes(), keyspace_->held_bytes());
-  if (!resting && effort != 0 && effort_ == 0) held_before_walk_ = keyspace_->held_bytes();
+  const unsigned effort = store::defragment_effort(policy, keyspace_->used_bytes(), keyspace_->occupied_bytes());
+  if (!resting && effort != 0 && effort_ == 0) held_before_walk_ = keyspace_->occupied_bytes();
   effort_ = resting ? 0 : effort;
   worker_.stats().defrag_effort.set(effort_);
 }

@@ -34,10 +34,10 @@ void MemoryUpkeep::give_back_if_due() {
   uses_.defragmenter.watch_fragmentation();
 }
 
-void MemoryUpkeep::look_after_partition(bool once_a_second) {
+void MemoryUpkeep::look_after_partition() {
   size_t largest = 0;
   for (const auto& keyspace : worker_.databases().all()) {
-    if (once_a_second) keyspace->allocator().release_some();
+    keyspace->allocator().release_some();
     // No request can bring a larger element, and snapshots and loads take a larger string in parts.
     largest = std::max(largest, keyspace->allocator().mapped().largest(memory_limit() / 4));
   }

@@ -28,7 +28,7 @@ class MemoryUpkeep {
   // ---- with the worker's partition ----
   void give_back_if_due();
   // About ten times a second.
-  void look_after_partition(bool once_a_second);
+  void look_after_partition();
 
   // ---- for the account; any thread ----
   uint64_t queue_bytes() const { return queue_bytes_.get(); }

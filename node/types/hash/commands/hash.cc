@@ -3,6 +3,7 @@
 #include <cmath>
 #include <string>
 
+#include "node/commands/each_key.h"
 #include "node/commands/numbers.h"
 #include "node/commands/scan_options.h"
 #include "node/store/keyspace.h"
@@ -108,7 +109,7 @@ void hmget(Context& c) {
   HashValue hash = open_hash(c, key, entry);
   ExpiredFields expired(c, key, hash);
   c.reply.array(c.argc() - 2);
-  for (const std::string_view field : c.args.subspan(2)) reply_field(c, hash, field, expired);
+  for_each_element(entry, c.args.subspan(2), [&](std::string_view field) { reply_field(c, hash, field, expired); });
   expired.finish();
 }
 

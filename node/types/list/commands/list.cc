@@ -247,6 +247,8 @@ void lpos(Context& c) {
   size_t found = 0;
   ListCursor at = list.at(backwards ? list.size() - 1 : 0);
   for (size_t i = 0; i < compared; ++i, backwards ? at.previous() : at.next()) {
+    // The search would not stop at MAXLEN.
+    if (!backwards && most == 0 && (i += at.skip_blocks_without(element)) == compared) break;
     if (!element.matches(at.element())) continue;
     if (skip > 0) {
       --skip;

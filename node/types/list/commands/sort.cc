@@ -52,6 +52,12 @@ struct Item {
   std::optional<std::string> weight;  // ALPHA: what is compared, where it is not the text
 };
 
+// Sorting moves these, and reads an item only where scores are equal.
+struct Ranked {
+  double score;
+  const Item* item;
+};
+
 // Whether every name that the pattern can make is in the slot: its hash tag ends before anything is put in.
 bool stays_in_slot(std::string_view pattern, Slot slot) {
   const size_t star = pattern.find('*');
@@ -146,13 +152,15 @@ class Sorter {
   bool weigh(Item& item);
   int compare_weights(const Item& a, const Item& b) const;
   IndexRange limited(size_t size) const;
-  std::span<const Item> output() const;
+  void keep_in_order(IndexRange range);
+  std::vector<std::string_view> output() const;
 
   Context& c_;
   const SortOptions& options_;
   RoomMeter room_;
   std::vector<Item> items_;
   bool is_limited_ = false;  // the items are what LIMIT leaves
+  std::vector<Ranked> sorted_;  // what LIMIT leaves after a sort
   std::deque<store::IntText> integers_;
 };
 
@@ -209,8 +217,11 @@ void Sorter::load(const Entry* entry) {
     const store::SetView set(entry);
     if (!reserve(set.size())) return;
     set.for_each([&](std::string_view member) {
-      const auto integer = set.is_table() ? std::nullopt : parse_integer(member);
-      items_.push_back({.text = integer ? store::print_integer(*integer, integers_.emplace_back()) : member});
+      if (!set.is_table() && member.size() <= sizeof(store::IntText)) {  // it may be printed
+        char* const kept = integers_.emplace_back().data();
+        member = {kept, std::ranges::copy(member, kept).out};
+      }
+      items_.push_back({.text = member});
     });
   }
 }
@@ -256,6 +267,10 @@ std::optional<double> parse_score(const std::string& text) {
 
 // Gives the item what it is compared by; false when that should be a number and is none.
 bool Sorter::weigh(Item& item) {
+  if (const auto integer = options_.by || options_.alpha ? std::nullopt : parse_integer(item.text)) {
+    item.score = static_cast<double>(*integer);
+    return true;
+  }
   std::string weight;
   if (options_.by) {
     if (!look_up(*options_.by, item.text, weight)) return true;
@@ -289,11 +304,26 @@ bool Sorter::sort() {
     if (refused()) return true;
   }
   if (!numbers) return false;
-  std::ranges::stable_sort(items_, [this](const Item& a, const Item& b) {
-    const int order = compare_weights(a, b);
-    return options_.descending ? order > 0 : order < 0;
-  });
+  keep_in_order(limited(items_.size()));
   return true;
+}
+
+// Only the range is sorted. Items of equal weight keep their order.
+void Sorter::keep_in_order(IndexRange range) {
+  sorted_.reserve(items_.size());
+  for (const Item& item : items_) sorted_.push_back({options_.descending ? -item.score : item.score, &item});
+  const auto before = [this](const Ranked& a, const Ranked& b) {
+    if (a.score != b.score) return a.score < b.score;
+    const int order = compare_weights(*a.item, *b.item);
+    return order == 0 ? a.item < b.item : (order > 0) == options_.descending;
+  };
+  const auto begin = sorted_.begin() + static_cast<ptrdiff_t>(range.first);
+  const auto end = begin + static_cast<ptrdiff_t>(range.count);
+  std::nth_element(sorted_.begin(), end, sorted_.end(), before);
+  if (range.first != 0) std::nth_element(sorted_.begin(), begin, end, before);
+  std::sort(begin, end, before);
+  sorted_.erase(end, sorted_.end());
+  sorted_.erase(sorted_.begin(), sorted_.begin() + static_cast<ptrdiff_t>(range.first));
 }
 
 // What LIMIT leaves of so many.
@@ -304,27 +334,28 @@ IndexRange Sorter::limited(size_t size) const {
   return {static_cast<size_t>(start), static_cast<size_t>(std::min(count, length - start))};
 }
 
-std::span<const Item> Sorter::output() const {
-  if (is_limited_) return items_;
-  const IndexRange range = limited(items_.size());
-  return std::span(items_).subspan(range.first, range.count);
+std::vector<std::string_view> Sorter::output() const {
+  const IndexRange range = is_limited_ ? IndexRange{0, items_.size()} : limited(items_.size());
+  std::vector<std::string_view> texts(range.count);
+  for (size_t i = 0; i < texts.size(); ++i) texts[i] = (options_.sorted ? *sorted_[i].item : items_[range.first + i]).text;
+  return texts;
 }
 
 void Sorter::reply() {
   const auto items = output();
   if (options_.get.empty()) {
     c_.reply.array(items.size());
-    for (const Item& item : items) {
-      if (!room_.add(kReplyCopies * (item.text.size() + kReplyOverhead))) return;
-      c_.reply.bulk(item.text);
+    for (const std::string_view item : items) {
+      if (!room_.add(kReplyCopies * (item.size() + kReplyOverhead))) return;
+      c_.reply.bulk(item);
     }
     return;
   }
   c_.reply.array(items.size() * options_.get.size());
   std::string value;
-  for (const Item& item : items) {
+  for (const std::string_view item : items) {
     for (const std::string_view pattern : options_.get) {
-      const bool found = look_up(pattern, item.text, value);
+      const bool found = look_up(pattern, item, value);
       if (!room_.add(kReplyCopies * kReplyOverhead)) return;
       found ? c_.reply.bulk(value) : c_.reply.null();
     }
@@ -334,11 +365,11 @@ void Sorter::reply() {
 // Copied first: the key may be what was sorted.
 void Sorter::store(const KeyRef& key) {
   std::vector<std::string> texts;
-  for (const Item& item : output()) {
+  for (const std::string_view item : output()) {
     if (!room_.add(std::max<size_t>(options_.get.size(), 1) * sizeof(std::string))) return;
-    if (options_.get.empty() && !copy(item.text, texts.emplace_back())) return;
+    if (options_.get.empty() && !copy(item, texts.emplace_back())) return;
     for (const std::string_view pattern : options_.get) {
-      if (!look_up(pattern, item.text, texts.emplace_back())) texts.back().clear();
+      if (!look_up(pattern, item, texts.emplace_back())) texts.back().clear();
     }
   }
   if (refused()) return;

@@ -1,5 +1,6 @@
 // Sets: members one by one. SPOP and SRANDMEMBER are in set_random.cc, intersections, unions and differences in
 // set_combine.cc.
+#include "node/commands/each_key.h"
 #include "node/commands/numbers.h"
 #include "node/commands/scan_options.h"
 #include "node/store/keyspace.h"
@@ -83,7 +84,8 @@ void smismember(Context& c) {
   Entry* entry = c.find_for_read(c.key(1));
   if (!is_set_or_missing(c, entry)) return;
   c.reply.array(c.argc() - 2);
-  for (const std::string_view member : c.args.subspan(2)) c.reply.integer(SetView(entry).contains(member) ? 1 : 0);
+  for_each_element(entry, c.args.subspan(2),
+                   [&](std::string_view member) { c.reply.integer(SetView(entry).contains(member) ? 1 : 0); });
 }
 
 void scard(Context& c) {

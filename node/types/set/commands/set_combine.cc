@@ -92,10 +92,10 @@ void reply(Context& c, Names names, Combine combine) {
 }
 
 // Whether the result fits; false after the error reply. The result is measured only when all the sets together would not
-// fit. A union of many sets holds each member once more, and so does a result that replaces one of the sets.
-bool check_room_for_result(Context& c, Names names, const Sets& sets, Combine combine, bool replaces_source) {
+// fit. A union of many sets holds each member once more, and so does a result that is gathered first.
+bool check_room_for_result(Context& c, Names names, const Sets& sets, Combine combine, bool is_gathered) {
   if (!has_memory_limit(c)) return true;
-  const size_t copies = 1 + size_t{replaces_source} + size_t{combine == unite && sets.size() > kFewSets};
+  const size_t copies = 1 + size_t{is_gathered} + size_t{combine == unite && sets.size() > kFewSets};
   uint64_t bound = 0;
   for (size_t i = 0; i < sets.size(); ++i) {
     const KeyRef key = c.key_named(names[i]);
@@ -113,24 +113,26 @@ void store(Context& c, Combine combine, std::string_view event) {
   const Names names = c.args.subspan(2);
   const auto sets = find_sets(c, names);
   if (!sets) return;
-  const bool is_source = std::ranges::find(names, key.bytes) != names.end();
-  if (!check_room_for_result(c, names, *sets, combine, is_source)) return;
+  // What is read must not be replaced before it was read. And a result of known size gets its final form at once.
+  const bool is_gathered = std::ranges::contains(names, key.bytes) || std::ranges::none_of(*sets, &SetView::is_table);
+  if (!check_room_for_result(c, names, *sets, combine, is_gathered)) return;
   const bool replaces = c.find_for_write(key) != nullptr;
   SetValue result(c.data(key), key, nullptr);
-  if (!is_source) {
+  if (!is_gathered) {
     c.data(key).erase(key);
+    if (combine == unite) result.reserve(std::ranges::max(*sets, {}, &SetView::size).size());
     combine(*sets, [&](std::string_view member) {
       result.add(member);
       return true;
     });
   } else {
-    // What is read must not be replaced before it was read.
     std::vector<std::string> members;
     combine(*sets, [&](std::string_view member) {
       members.emplace_back(member);
       return true;
     });
     c.data(key).erase(key);
+    result.reserve(members.size());
     for (const std::string& member : members) result.add(member);
   }
   const size_t size = result.size();

@@ -6,6 +6,7 @@
 #include <charconv>
 #include <cstdlib>
 
+#include "node/base/decimal.h"
 #include "node/commands/numbers.h"
 #include "node/commands/text.h"
 #include "node/types/stream/stream_undo.h"
@@ -127,10 +128,9 @@ bool set_limit(Context& c, std::optional<int64_t> limit, bool add, StreamTrim& t
 }  // namespace
 
 std::string_view print_stream_id(const StreamId& id, StreamIdText& scratch) {
-  char* const end = scratch.data() + scratch.size();
-  char* p = std::to_chars(scratch.data(), end, id.ms).ptr;
+  char* p = write_decimal(scratch.data(), id.ms);
   *p++ = '-';
-  p = std::to_chars(p, end, id.seq).ptr;
+  p = write_decimal(p, id.seq);
   return {scratch.data(), static_cast<size_t>(p - scratch.data())};
 }
 

@@ -4,13 +4,14 @@
 #include <string>
 #include <vector>
 
+#include "node/base/byte_kernels.h"
+#include "node/base/copy.h"
 #include "node/commands/numbers.h"
 #include "node/commands/replicated.h"
 #include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/config/directives.h"
 #include "node/store/keyspace.h"
-#include "node/types/string/byte_kernels.h"
 #include "node/types/string/commands/bits.h"
 #include "node/types/string/commands/handlers.h"
 #include "node/types/string/string_value.h"
@@ -33,8 +34,6 @@ std::optional<uint64_t> read_bit_offset(Context& c, std::string_view text, std::
 namespace handlers {
 namespace {
 
-using store::BitMerge;
-using store::byte_kernels;
 using store::Entry;
 using store::IntText;
 using store::KeyRef;
@@ -122,55 +121,71 @@ std::optional<Operation> operation_by_name(std::string_view name) {
   return std::nullopt;
 }
 
-// Shorter sources count as padded with zeros.
-std::string fold_bytes(std::string out, std::span<const std::string_view> sources, BitMerge how) {
-  for (const std::string_view other : sources) {
-    const std::span<char> bytes(out);
-    byte_kernels().merge(how, bytes.first(other.size()), other);
-    if (how == BitMerge::kAnd || how == BitMerge::kSelect) std::ranges::fill(bytes.subspan(other.size()), '\0');
-  }
-  return out;
+// Fills `out`, where `first` may lie. Shorter operands count as padded with zeros.
+std::string_view merge_into(std::span<char> out, BitMerge how, std::string_view first, std::string_view second) {
+  const size_t both = std::min(first.size(), second.size());
+  byte_kernels().merge(how, out.data(), first.substr(0, both), second.data());
+  const bool is_first_longer = first.size() > both;
+  const bool keeps_rest = how != BitMerge::kAnd && how != (is_first_longer ? BitMerge::kSelect : BitMerge::kClear);
+  const std::string_view rest = keeps_rest ? (is_first_longer ? first : second).substr(both) : std::string_view();
+  copy_bytes(rest, out.data() + both);
+  std::ranges::fill(out.subspan(both + rest.size()), '\0');
+  return {out.data(), out.size()};
 }
 
-// `size` is that of the longest source.
-std::string combine_bits(Operation operation, std::span<const std::string_view> sources, size_t size) {
-  const auto fold_all = [size](std::span<const std::string_view> all, BitMerge how) {
-    std::string first;
-    first.reserve(size);
-    first.append(all.front()).resize(size);
-    return fold_bytes(std::move(first), all.subspan(1), how);
-  };
-  const auto first_with_others = [&](BitMerge how) {
-    return fold_bytes(fold_all(sources.subspan(1), BitMerge::kOr), sources.first(1), how);
+std::string_view fold_into(std::span<char> out, BitMerge how, std::span<const std::string_view> sources) {
+  if (sources.size() == 1) return merge_into(out, BitMerge::kOr, sources[0], {});
+  std::string_view sum = sources[0];
+  for (const std::string_view source : sources.subspan(1)) sum = merge_into(out, how, sum, source);
+  return sum;
+}
+
+// The bits that exactly one source has.
+void keep_single_bits(std::span<char> out, std::span<const std::string_view> sources) {
+  std::string again(out.size(), '\0');
+  std::string twice(out.size(), '\0');
+  std::string_view any;
+  for (const std::string_view source : sources) {
+    merge_into(twice, BitMerge::kOr, twice, merge_into(again, BitMerge::kAnd, any, source));
+    any = merge_into(out, BitMerge::kOr, any, source);
+  }
+  merge_into(out, BitMerge::kClear, any, twice);
+}
+
+void combine_part(Operation operation, std::span<const std::string_view> sources, std::span<char> out) {
+  const auto others_with_first = [&](BitMerge how) {
+    merge_into(out, how, fold_into(out, BitMerge::kOr, sources.subspan(1)), sources[0]);
   };
   switch (operation) {
     case Operation::kAnd:
-      return fold_all(sources, BitMerge::kAnd);
+      return void(fold_into(out, BitMerge::kAnd, sources));
     case Operation::kOr:
-      return fold_all(sources, BitMerge::kOr);
+      return void(fold_into(out, BitMerge::kOr, sources));
     case Operation::kXor:
-      return fold_all(sources, BitMerge::kXor);
+      return void(fold_into(out, BitMerge::kXor, sources));
     case Operation::kNot:
-      return fold_bytes(std::string(size, '\xff'), sources, BitMerge::kClear);
+      std::ranges::fill(out, '\xff');
+      return void(merge_into(out, BitMerge::kClear, {out.data(), out.size()}, sources[0]));
     case Operation::kDiff:
-      return first_with_others(BitMerge::kSelect);
+      return others_with_first(BitMerge::kSelect);
     case Operation::kDiff1:
-      return first_with_others(BitMerge::kClear);
+      return others_with_first(BitMerge::kClear);
     case Operation::kAndOr:
-      return first_with_others(BitMerge::kAnd);
+      return others_with_first(BitMerge::kAnd);
     case Operation::kOne:
-      break;
+      return keep_single_bits(out, sources);
   }
-  std::string any(size, '\0');
-  std::string twice(size, '\0');
-  for (const std::string_view& source : sources) {
-    std::string again = any.substr(0, source.size());
-    byte_kernels().merge(BitMerge::kAnd, again, source);
-    byte_kernels().merge(BitMerge::kOr, std::span(twice).first(again.size()), again);
-    any = fold_bytes(std::move(any), {&source, 1}, BitMerge::kOr);
+}
+
+// `out` is as long as the longest source. It is made in parts that stay in the nearest cache.
+void combine_bits(Operation operation, std::span<const std::string_view> sources, std::span<char> out) {
+  constexpr size_t kPart = 8192;
+  if (out.size() <= kPart) return combine_part(operation, sources, out);
+  std::vector<std::string_view> parts(sources.size());
+  for (size_t at = 0; at < out.size(); at += kPart) {
+    for (size_t i = 0; i < parts.size(); ++i) parts[i] = sources[i].substr(std::min(at, sources[i].size()), kPart);
+    combine_part(operation, parts, out.subspan(at, std::min(kPart, out.size() - at)));
   }
-  byte_kernels().merge(BitMerge::kClear, any, twice);
-  return any;
 }
 
 }  // namespace
@@ -263,6 +278,7 @@ void bitop(Context& c) {
                          " must be called with at least two source keys.");
   }
   std::vector<std::string_view> sources;
+  sources.reserve(c.argc());
   std::vector<IntText> integers(c.argc());
   size_t size = 0;
   for (size_t i = 3; i < c.argc(); ++i) {
@@ -273,12 +289,15 @@ void bitop(Context& c) {
   }
   // The result is made and then stored. That of a newer operation also goes to the log, as a payload.
   if (!check_room(c, (*operation >= Operation::kOne ? 5 : 2) * size)) return;
-  const std::string result = combine_bits(*operation, sources, size);
   const KeyRef target = c.key(2);
+  // A result that replaces one of its sources is made aside.
+  std::string aside(std::ranges::contains(c.args.subspan(3), target.bytes) ? size : 0, '\0');
+  if (!aside.empty()) combine_bits(*operation, sources, aside);
   const bool found = c.find_for_write(target) != nullptr;
-  if (!result.empty()) {
+  if (size != 0) {
     // Without the expiry of what was there, and kept as text, which OBJECT ENCODING tells.
-    store::StringValue(c.data(target), target, c.data(target).set_string(target, {})).assign_text(result);
+    const std::span<char> result = store::StringValue(c.data(target), target, c.data(target).set_string(target, {})).overwrite(size);
+    aside.empty() ? combine_bits(*operation, sources, result) : copy_bytes(aside, result.data());
     if (!found) c.created(target.bytes);
     c.changed(target.bytes, config::kNotifyString, "set");
   } else if (found) {
@@ -286,7 +305,7 @@ void bitop(Context& c) {
     c.changed(target.bytes, config::kNotifyGeneric, "del");
   }
   if (*operation >= Operation::kOne) replicate_stored(c, target);
-  c.reply.integer(static_cast<int64_t>(result.size()));
+  c.reply.integer(static_cast<int64_t>(size));
 }
 
 }  // namespace handlers

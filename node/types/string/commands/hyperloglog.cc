@@ -55,12 +55,9 @@ size_t add_in_place(Context& c, StringValue& value, std::string_view bytes) {
 std::optional<size_t> add_to(Context& c, std::string& bytes) {
   size_t raised = 0;
   for (const std::string_view element : c.args.subspan(2)) {
-    const HyperLogLog::Effect effect = HyperLogLog::effect_of(element);
-    const std::optional<uint8_t> old = HyperLogLog::get(bytes, effect.index);
-    if (!old) return std::nullopt;
-    if (*old >= effect.value) continue;
-    if (!HyperLogLog::raise(bytes, effect, c.config.hll_sparse_max_bytes)) return std::nullopt;
-    ++raised;
+    const std::optional<bool> rose = HyperLogLog::raise(bytes, HyperLogLog::effect_of(element), c.config.hll_sparse_max_bytes);
+    if (!rose) return std::nullopt;
+    raised += *rose ? 1 : 0;
   }
   return raised;
 }
@@ -101,8 +98,7 @@ std::string self_test() {
     const uint64_t element = i * 0x9e3779b97f4a7c15ULL;
     const auto effect = HyperLogLog::effect_of({reinterpret_cast<const char*>(&element), sizeof element});
     for (std::string* bytes : {&sparse, &dense}) {
-      const auto old = HyperLogLog::get(*bytes, effect.index);
-      if (!old || (*old < effect.value && !HyperLogLog::raise(*bytes, effect, 3000))) return "a register cannot be set";
+      if (!HyperLogLog::raise(*bytes, effect, 3000).has_value()) return "a register cannot be set";
       if (HyperLogLog::get(*bytes, effect.index) < effect.value) return "a register was not set";
     }
     if (i != checkpoint) continue;

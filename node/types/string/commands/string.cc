@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "node/base/memory_limit.h"
+#include "node/commands/each_key.h"
 #include "node/commands/host.h"
 #include "node/commands/intake.h"
 #include "node/commands/numbers.h"
@@ -170,13 +171,12 @@ void set_with_expiry(Context& c, TimeUnit unit) {
 
 // MSET and MSETNX: keys and values in turn.
 void set_all(Context& c) {
-  for (size_t i = 1; i < c.argc(); i += 2) {
-    const KeyRef key = c.key(i);
+  for_each_key(c, 2, [&](const KeyRef& key, size_t i) {
     const bool found = c.find_for_write(key) != nullptr;
     c.data(key).set_string(key, c.arg(i + 1));
     if (!found) c.created(key.bytes);
     c.changed(key.bytes, config::kNotifyString, "set");
-  }
+  });
 }
 
 // False after an error reply. The primary's stream is obeyed whatever limit is set here.
@@ -267,22 +267,10 @@ void getex(Context& c) {
 
 void mget(Context& c) {
   c.reply.array(c.argc() - 1);
-  // The memory of a group of keys is asked for together, so that the waits overlap.
-  std::array<std::optional<KeyRef>, 16> keys;
-  std::array<const store::Keyspace*, keys.size()> data{};
-  for (size_t first = 1; first < c.argc(); first += keys.size()) {
-    const size_t count = std::min(keys.size(), c.argc() - first);
-    for (size_t i = 0; i < count; ++i) {
-      data[i] = &c.data(keys[i].emplace(c.key(first + i)));
-      data[i]->prefetch_table(*keys[i]);
-    }
-    for (size_t i = 0; i < count; ++i) data[i]->prefetch_bucket(*keys[i]);
-    for (size_t i = 0; i < count; ++i) data[i]->prefetch_entry(*keys[i]);
-    for (size_t i = 0; i < count; ++i) {
-      const Entry* entry = c.find_for_read(*keys[i]);
-      entry == nullptr || !is_string(entry) ? c.reply.null() : reply_string(c, *entry);
-    }
-  }
+  for_each_key(c, 1, [&](const KeyRef& key, size_t) {
+    const Entry* entry = c.find_for_read(key);
+    entry == nullptr || !is_string(entry) ? c.reply.null() : reply_string(c, *entry);
+  });
 }
 
 void mset(Context& c) {

@@ -222,6 +222,8 @@ std::optional<double> GeoShape::distance_to(const GeoPoint& point) const {
   if (!corners.empty())
     return is_in_polygon(corners, point) ? std::optional(geo_distance(centre, point)) : std::nullopt;
   if (!box) {
+    // The cheaper test first. The margin is far above the rounding errors of both.
+    if (latitude_distance(point.latitude, centre.latitude) > radius * 1.000001 + 0.001) return std::nullopt;
     const double distance = geo_distance(centre, point);
     if (distance > radius) return std::nullopt;
     return distance;

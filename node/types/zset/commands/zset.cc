@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "node/base/real.h"
+#include "node/commands/each_key.h"
 #include "node/commands/numbers.h"
 #include "node/commands/replicated.h"
 #include "node/commands/scan_options.h"
@@ -174,7 +175,7 @@ void zmscore(Context& c) {
   if (!is_zset_or_missing(c, entry)) return;
   const ZsetView zset(entry);
   c.reply.array(c.argc() - 2);
-  for (const std::string_view member : c.args.subspan(2)) reply_score(c, zset.score(member));
+  for_each_element(entry, c.args.subspan(2), [&](std::string_view member) { reply_score(c, zset.score(member)); });
 }
 
 void zrank(Context& c) {

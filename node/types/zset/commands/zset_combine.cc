@@ -4,14 +4,13 @@
 #include <deque>
 #include <functional>
 #include <string>
-#include <unordered_map>
 #include <vector>
 
 #include "node/commands/numbers.h"
 #include "node/commands/room.h"
 #include "node/commands/text.h"
+#include "node/store/distinct_names.h"
 #include "node/store/keyspace.h"
-#include "node/store/name_hash.h"
 #include "node/types/set/set_value.h"
 #include "node/types/zset/commands/handlers.h"
 #include "node/types/zset/commands/zset_support.h"
@@ -191,20 +190,24 @@ bool parse_combine_options(Context& c, CombineRequest& request) {
 using Found = std::vector<ScoredMember>;
 
 void unite(const CombineRequest& request, RoomMeter& room, Found& found) {
-  std::unordered_map<std::string_view, double, store::NameHash> scores;
-  if (!room.add(request.inputs.back().size() * sizeof(void*))) return;
-  scores.reserve(request.inputs.back().size());
+  constexpr size_t kOfNames = 4 * sizeof(uint64_t);
+  const size_t least = request.inputs.back().size();
+  if (!room.add(least * (kOfNames + sizeof(ScoredMember)))) return;
+  store::DistinctNames names(least);
+  found.reserve(least);
   for (const Input& input : request.inputs) {
     input.for_each(room, [&](std::string_view member, double raw) {
       const double score = weighted(input, raw);
-      const auto [at, is_new] = scores.try_emplace(member, score);
-      if (!is_new) at->second = combined(at->second, score, request.aggregate);
-      return !is_new || room.add(kFoundGrowth);
+      const size_t index = names.index_of(member, [&found](size_t i) { return found[i].member; });
+      if (index < found.size()) {
+        found[index].score = combined(found[index].score, score, request.aggregate);
+        return true;
+      }
+      found.push_back({score, member});
+      return room.add(kFoundGrowth + kOfNames);
     });
     if (room.refused()) return;
   }
-  found.reserve(scores.size());
-  for (const auto& [member, score] : scores) found.push_back({score, member});
 }
 
 // Calls `visit` for each member that all inputs have, until it answers false; the inputs are in the order of size.
@@ -273,7 +276,8 @@ void combine(Context& c, CombineRequest&& request) {
       subtract(request, room, found);
   }
   if (room.refused()) return;
-  std::ranges::sort(found, std::less());
+  // The members come in sorted stretches, which can make a quicksort slow.
+  if (!std::ranges::is_sorted(found, std::less())) std::ranges::stable_sort(found, std::less());
   request.store ? store_members(c, c.key(1), found, stored_event(request.operation))
                 : reply_members(c, found, request.with_scores);
 }

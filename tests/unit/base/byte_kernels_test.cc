@@ -1,5 +1,5 @@
 // Each kernel against a plain loop, for each instruction set of this processor, at odd lengths and offsets.
-#include "node/types/string/byte_kernels.h"
+#include "node/base/byte_kernels.h"
 
 #include <gtest/gtest.h>
 
@@ -9,9 +9,10 @@
 #include <string>
 #include <vector>
 
+#include "node/base/crc.h"
 #include "node/base/random.h"
 
-namespace guccho::store {
+namespace guccho {
 namespace {
 
 class ByteKernelsTest : public ::testing::Test {
@@ -25,7 +26,7 @@ class ByteKernelsTest : public ::testing::Test {
   }
   static std::string_view text(std::span<const char> bytes) { return {bytes.data(), bytes.size()}; }
   void for_each_case(const std::function<void(const ByteKernels&, size_t size)>& check) {
-    for (const ByteKernels& kernels : supported_byte_kernels()) {
+    for (const ByteKernels& kernels : {byte_kernels(), baseline_byte_kernels()}) {
       for (size_t size = 0; size < 700 && !HasFailure(); ++size) {
         SCOPED_TRACE(std::string(kernels.instruction_set) + ", size " + std::to_string(size));
         check(kernels, size);
@@ -61,6 +62,46 @@ TEST_F(ByteKernelsTest, CountLeading) {
   });
 }
 
+TEST_F(ByteKernelsTest, Find) {
+  for_each_case([&](const ByteKernels& kernels, size_t size) {
+    const std::span<char> bytes = random_bytes(size);
+    for (char& byte : bytes) byte = static_cast<char>(byte & 0x81);  // four letters give many near misses
+    for (const size_t length : {2UL, 3UL, 5UL, 11UL, 64UL}) {
+      const std::string other(text(random_bytes(length)));
+      const size_t last = size - std::min(size, length);
+      for (const std::string_view wanted :
+           {text(bytes).substr(random_.below(last + 1), length), text(bytes).substr(last), std::string_view(other)}) {
+        if (wanted.size() < 2) continue;
+        EXPECT_EQ(kernels.find(text(bytes), wanted), text(bytes).find(wanted));
+      }
+    }
+  });
+}
+
+TEST_F(ByteKernelsTest, Crc64) {
+  for_each_case([&](const ByteKernels& /*kernels*/, size_t size) {
+    const std::span<char> bytes = random_bytes(size * 3);
+    const uint64_t start = random_.next();
+    uint64_t expected = start;
+    for (const char byte : bytes) {
+      expected ^= static_cast<uint8_t>(byte);
+      for (int bit = 0; bit < 8; ++bit) expected = (expected >> 1) ^ ((expected & 1) * kCrc64Polynomial);
+    }
+    EXPECT_EQ(crc64(start, text(bytes)), expected);
+  });
+}
+
+TEST_F(ByteKernelsTest, CountValues) {
+  for_each_case([&](const ByteKernels& kernels, size_t size) {
+    std::vector<uint8_t> registers(size % 3 * 512);
+    std::array<uint32_t, 64> expected{};
+    for (uint8_t& value : registers) ++expected[value = static_cast<uint8_t>(random_.below(1 + size % 64))];
+    std::array<uint32_t, 64> counts{};
+    kernels.count_values(registers, counts);
+    EXPECT_EQ(counts, expected);
+  });
+}
+
 TEST_F(ByteKernelsTest, Merge) {
   using Plain = int (*)(int result, int source);
   const std::vector<std::pair<BitMerge, Plain>> merges = {{BitMerge::kAnd, [](int a, int b) { return a & b; }},
@@ -75,7 +116,7 @@ TEST_F(ByteKernelsTest, Merge) {
       std::string expected(size, '\0');
       for (size_t i = 0; i < size; ++i)
         expected[i] = static_cast<char>(plain(static_cast<uint8_t>(result[i]), static_cast<uint8_t>(source[i])));
-      kernels.merge(how, result, text(source));
+      kernels.merge(how, result.data(), text(result), source.data());
       EXPECT_EQ(text(result), expected);
     }
   });
@@ -83,7 +124,7 @@ TEST_F(ByteKernelsTest, Merge) {
 
 TEST_F(ByteKernelsTest, RegistersOfSixBits) {
   for_each_case([&](const ByteKernels& kernels, size_t size) {
-    const size_t count = size % 20 * 16;
+    const size_t count = size % 20 * 32;
     const std::span<char> packed = random_bytes(count * 6 / 8);
     std::vector<uint8_t> unpacked(count);
     for (size_t bit = 0; bit < count * 6; ++bit)
@@ -104,4 +145,4 @@ TEST_F(ByteKernelsTest, RegistersOfSixBits) {
 }
 
 }  // namespace
-}  // namespace guccho::store
+}  // namespace guccho
