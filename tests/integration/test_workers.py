@@ -103,7 +103,8 @@ class SeveralWorkers(Case):
         until(runs, 4, "the script holds its partition")
         # One of these has the script's worker, and so do some of the new connections.
         for client in [*others, *(self.enterContext(self.node.connect()) for _ in range(WORKERS))]:
-            self.assertEqual(client.pipeline([("PING",), ("SET", KEYS[2], 1), ("MGET", KEYS[2], KEYS[4])]), ["PONG", "OK", [b"1", None]])
+            replies = client.pipeline([("PING",), ("SET", KEYS[2], 1), ("MGET", KEYS[2], KEYS[4])])
+            self.assertEqual(replies, ["PONG", "OK", [b"1", None]])
         self.assertFalse(waiting[-1].has_input(0))
         self.assertRegex(str(waiting[-1].read()), "^BUSY ")
         for client in others:

@@ -107,7 +107,7 @@ std::vector<PartitionLocks::Waiter*> PartitionLocks::grant_locks(const Waiter* a
 void PartitionLocks::serve(PartitionSet released) {
   std::vector<uint16_t> watchers;
   std::unique_lock lock(mutex_);
-  for (uint16_t worker = 0; worker < waiters_.size(); ++worker) {
+  for (uint16_t worker = 0; worker < static_cast<uint16_t>(waiters_.size()); ++worker) {
     if (!watched_by(worker).intersects(released)) continue;
     waiters_[worker].watched.fetch_and(~released.bits());
     watchers.push_back(worker);
