@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "node/base/growth.h"
+#include "node/base/pages.h"
 #include "node/config/config.h"
 
 namespace guccho::oplog {
@@ -62,7 +63,7 @@ ReplicationLog::Segment* ReplicationLog::segment_for_writing(int64_t number) {
   return s;
 }
 
-int64_t ReplicationLog::append(size_t writer, std::string_view bytes, std::string_view more) {
+int64_t ReplicationLog::append(size_t writer, std::string_view bytes, std::string_view more, Source source) {
   if (!active() || bytes.empty()) return head_.load(std::memory_order_seq_cst);
   std::atomic<int64_t>& mine = in_flight_[writer].from;
   // Announce a lower bound before reserving, so that committed() never passes a range that is reserved but not copied.
@@ -74,6 +75,7 @@ int64_t ReplicationLog::append(size_t writer, std::string_view bytes, std::strin
     const size_t offset = static_cast<size_t>(at % static_cast<int64_t>(kSegmentBytes));
     const size_t n = std::min(bytes.size(), kSegmentBytes - offset);
     std::memcpy(s->bytes + offset, bytes.data(), n);
+    if (source == Source::kDiscarded) discard_pages(const_cast<char*>(bytes.data()), n);
     bytes.remove_prefix(n);
     at += static_cast<int64_t>(n);
     if (bytes.empty()) bytes.swap(more);

@@ -45,10 +45,13 @@ class ReplicationLog {
   // reader has looked again.
   bool is_full_from(int64_t position) const { return head() - position > capacity() - capacity() / 8; }
 
+  // kDiscarded: nobody reads the caller's bytes again. Their pages go back to the system during the copy, so that they
+  // never take their memory twice.
+  enum class Source : uint8_t { kKept, kDiscarded };
   // A writer's thread: adds bytes; returns the position after them. Nothing happens while inactive (returns the head).
   // No reply of the batch may leave before this has returned.
   // Nothing comes between `bytes` and `more`.
-  int64_t append(size_t writer, std::string_view bytes, std::string_view more = {});
+  int64_t append(size_t writer, std::string_view bytes, std::string_view more = {}, Source source = Source::kKept);
 
   // That writer's thread: what it has appended up to `end` changes data. PINGs and other records do not.
   void note_write(size_t writer, int64_t end) { in_flight_[writer].last_write.store(end, std::memory_order_relaxed); }

@@ -45,6 +45,18 @@ TEST(ReplicationLog, StartsAtTheGivenOffsetAndCrossesSegments) {
   EXPECT_EQ(read_all(log, log.head() - 10, log.head()), std::string(10, 'x'));
 }
 
+TEST(ReplicationLog, GivesThePagesOfDiscardedBytesBackAndKeepsTheirNeighbors) {
+  ReplicationLog log(1);
+  log.restart(5);
+  constexpr size_t kBytes = 8 * ReplicationLog::kSegmentBytes;
+  std::string buffer = "<" + std::string(kBytes, 'x') + ">";
+  log.append(0, "head", std::string_view(buffer).substr(1, kBytes), ReplicationLog::Source::kDiscarded);
+  EXPECT_EQ(read_all(log, 5, log.committed()), "head" + std::string(kBytes, 'x'));
+  EXPECT_GT(std::ranges::count(buffer, '\0'), kBytes / 2);
+  EXPECT_EQ(buffer.front(), '<');
+  EXPECT_EQ(buffer.back(), '>');
+}
+
 TEST(ReplicationLog, SaysInTimeWhenItIsFull) {
   constexpr size_t kSegments = 16;
   ReplicationLog log(1, kSegments);

@@ -4,6 +4,7 @@
 #include <sys/epoll.h>
 
 #include "node/base/clock.h"
+#include "node/base/memory_limit.h"
 
 namespace guccho::runtime {
 
@@ -35,9 +36,15 @@ int64_t WorkerState::append_log_batch() {
     });
     if (node_.log.active()) record = log_batch_.record_of_outcomes(lineage);
   }
-  const int64_t end = record.empty() ? node_.log.append(index_, log_batch_.finished())
-                                     : node_.log.append(index_, record, log_batch_.finished());
-  if (log_batch_.has_write() && !log_batch_.finished().empty()) node_.log.note_write(index_, end);
+  // A long write enters the log when its partition is released, which may be before its request is freed. MemoryGate
+  // has promised no room for a fourth copy.
+  using Source = oplog::ReplicationLog::Source;
+  const std::string_view units = log_batch_.finished();
+  const Source source =
+      units.size() >= resp::Buffer::kLeastPoured && memory_limit() != 0 ? Source::kDiscarded : Source::kKept;
+  const int64_t end =
+      record.empty() ? node_.log.append(index_, units, {}, source) : node_.log.append(index_, record, units, source);
+  if (log_batch_.has_write() && !units.empty()) node_.log.note_write(index_, end);
   log_batch_.consume_finished();
   return end;
 }
