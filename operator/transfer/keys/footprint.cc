@@ -31,7 +31,10 @@ Result<uint64_t> measure_footprint(rdb::Record&& record, const store::PackedLimi
   scratch.packed_limits() = packing;
   const std::string name = record.key;
   const store::KeyRef key(Slot(0), name);
-  record.first = record.last = true;
+  // A part is loaded as a first part. Its members may share their hashes' top bits, and so would not fill the table
+  // that a whole value of as many members gets.
+  record.last = record.first && record.last;
+  record.first = true;
   if (Status loaded = rdb::load(scratch, key.slot, std::move(record)); !loaded) return std::unexpected(loaded.error());
   const uint64_t bytes = scratch.memory_usage(*scratch.find(key));
   scratch.erase(key);
