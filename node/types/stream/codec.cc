@@ -48,22 +48,35 @@ void append_stream_block(std::string& out, const store::StreamParts::Block& bloc
   append_string(out, block.listpack, compress);
 }
 
+void append_pending(std::string& out, const store::StreamImage::Pending& pending) {
+  append_raw_id(out, pending.id);
+  append_time(out, pending.delivered);
+  append_length(out, pending.deliveries);
+}
+
+void append_group_head(std::string& out, const store::GroupParts::Head& head, bool compress) {
+  append_string(out, head.name, compress);
+  append_id(out, head.last_id);
+  append_length(out, static_cast<uint64_t>(head.entries_read));
+  append_length(out, head.pending);
+}
+
+void append_consumer_head(std::string& out, std::string_view name, UnixMillis seen, size_t pending, bool compress) {
+  append_string(out, name, compress);
+  append_time(out, seen);
+  append_length(out, pending);
+}
+
 void append_group(std::string& out, const store::StreamGroup& group, bool compress) {
-  append_string(out, group.name(), compress);
-  append_id(out, group.last_id);
-  append_length(out, static_cast<uint64_t>(group.entries_read));
-  append_length(out, group.pending().size());
+  append_group_head(out, {std::string(group.name()), group.last_id, group.entries_read, group.pending().size()},
+                    compress);
   for (auto at = group.pending().first(); at; at.next()) {
     const store::PendingEntry& pending = *store::StreamGroup::entry(at);
-    append_raw_id(out, at.id());
-    append_time(out, pending.delivered);
-    append_length(out, pending.deliveries);
+    append_pending(out, {at.id(), pending.delivered, pending.deliveries});
   }
   append_length(out, group.consumers().size());
   for (const store::StreamConsumer* consumer : group.consumers()) {
-    append_string(out, consumer->name(), compress);
-    append_time(out, consumer->seen);
-    append_length(out, consumer->pending().size());
+    append_consumer_head(out, consumer->name(), consumer->seen, consumer->pending().size(), compress);
     for (auto at = consumer->pending().first(); at; at.next()) append_raw_id(out, at.id());
   }
 }
@@ -73,30 +86,45 @@ void append_group(std::string& out, const store::StreamImage::Group& group, bool
   append_id(out, group.last_id);
   if (has_history) append_length(out, static_cast<uint64_t>(group.entries_read));
   append_length(out, group.pending.size());
-  for (const store::StreamImage::Pending& pending : group.pending) {
-    append_raw_id(out, pending.id);
-    append_time(out, pending.delivered);
-    append_length(out, pending.deliveries);
-  }
+  for (const store::StreamImage::Pending& pending : group.pending) append_pending(out, pending);
   append_length(out, group.consumers.size());
   for (const store::StreamImage::Consumer& consumer : group.consumers) {
-    append_string(out, consumer.name, false);
-    append_time(out, consumer.seen);
-    append_length(out, consumer.pending.size());
+    append_consumer_head(out, consumer.name, consumer.seen, consumer.pending.size(), false);
     for (const store::StreamId& id : consumer.pending) append_raw_id(out, id);
   }
 }
 
-// The numbers and the groups follow the blocks.
-void append_stream_tail(std::string& out, const store::Stream& stream, bool compress) {
-  append_length(out, stream.length);
-  append_id(out, stream.last_id);
-  append_id(out, stream.first_id);
-  append_id(out, stream.max_deleted_id);
-  append_length(out, stream.entries_added);
-  append_length(out, stream.groups().size());
-  for (const store::StreamGroup* group : stream.groups()) append_group(out, *group, compress);
+// The numbers follow the blocks, and the groups follow the numbers.
+void append_numbers(std::string& out, const store::StreamParts::Numbers& numbers) {
+  append_length(out, numbers.length);
+  append_id(out, numbers.last_id);
+  append_id(out, numbers.first_id);
+  append_id(out, numbers.max_deleted_id);
+  append_length(out, numbers.entries_added);
+  append_length(out, numbers.groups);
 }
+
+// Writes the items of a walk.
+struct ItemWriter {
+  using Group = store::GroupParts;
+  std::string& out;
+  bool compress;
+
+  void operator()(const store::StreamParts::Block& block) const { append_stream_block(out, block, compress); }
+  void operator()(const store::StreamParts::Numbers& numbers) const { append_numbers(out, numbers); }
+  void operator()(const Group::Item& item) const { std::visit(*this, item); }
+  void operator()(const Group::Head* head) const { append_group_head(out, *head, compress); }
+  void operator()(Group::PendingEntries entries) const {
+    for (const store::StreamImage::Pending& pending : entries) append_pending(out, pending);
+  }
+  void operator()(Group::ConsumerCount consumers) const { append_length(out, consumers.count); }
+  void operator()(const Group::ConsumerHead* head) const {
+    append_consumer_head(out, head->name, head->seen, head->pending, compress);
+  }
+  void operator()(Group::ConsumerIds ids) const {
+    for (const store::StreamId& id : ids) append_raw_id(out, id);
+  }
+};
 
 class StreamCodec final : public Codec {
  public:
@@ -124,21 +152,20 @@ class StreamCodec final : public Codec {
     for (auto at = stream.blocks().first(); at; at.next()) {
       append_stream_block(out, {at.id(), store::Stream::block(at).listpack()}, options.compress);
     }
-    append_stream_tail(out, stream, options.compress);
+    append_numbers(out, store::StreamParts::Numbers(stream));
+    for (const store::StreamGroup* group : stream.groups()) append_group(out, *group, options.compress);
   }
 
   ValueForm save_head(std::string& out, const store::Entry& entry, const WriteOptions& options) const override {
     append_type_and_key(out, ValueType::kStream2, entry, options.compress);
     append_length(out, store::stream_of(entry).blocks().size());
-    ValueForm form;
-    append_stream_tail(form.tail, store::stream_of(entry), options.compress);
-    return form;
+    return {};
   }
 
   void save_items(std::string& out, const ValueForm& /*form*/, store::WalkedItems items,
                   const WriteOptions& options) const override {
     for (const void* item : items)
-      append_stream_block(out, *static_cast<const store::StreamParts::Block*>(item), options.compress);
+      std::visit(ItemWriter{out, options.compress}, *static_cast<const store::StreamParts::Item*>(item));
   }
 };
 

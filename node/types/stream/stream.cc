@@ -264,8 +264,8 @@ StreamGroup* Stream::add_group(std::string_view name, SlabAllocator& alloc) {
 }
 
 void Stream::remove_group(StreamGroup* group, SlabAllocator& alloc) {
-  if (Journal::of_elements() != nullptr) {
-    for (auto at = group->pending().first(); at; at.next()) journal_pending(*group, at.id());
+  if (Journal::of_elements() != nullptr || group->walk() != nullptr) {
+    for (auto at = group->pending().first(); at; at.next()) group->before_change(at.id());
     for (const StreamConsumer* consumer : group->consumers()) journal_consumer(*group, consumer->name());
     journal_group(group->name(), group);
   }

@@ -5,6 +5,7 @@
 #include <new>
 
 #include "node/base/copy.h"
+#include "node/types/stream/group_parts.h"
 #include "node/types/stream/stream_undo.h"
 
 namespace guccho::store {
@@ -25,6 +26,11 @@ StreamGroup* StreamGroup::make(std::string_view name, SlabAllocator& alloc) {
   return group;
 }
 
+void StreamGroup::before_change(const StreamId& id) const {
+  journal_pending(*this, id);
+  if (walk_ != nullptr) walk_->before_change(*this, id);
+}
+
 StreamConsumer* StreamGroup::add_consumer(std::string_view name, UnixMillis now, SlabAllocator& alloc) {
   journal_consumer(*this, name);
   const auto size = static_cast<uint32_t>(name.size());
@@ -36,7 +42,7 @@ StreamConsumer* StreamGroup::add_consumer(std::string_view name, UnixMillis now,
 }
 
 void StreamGroup::remove_consumer(StreamConsumer* consumer, SlabAllocator& alloc) {
-  for (auto at = consumer->pending_.first(); at; at.next()) journal_pending(*this, at.id());
+  for (auto at = consumer->pending_.first(); at; at.next()) before_change(at.id());
   journal_consumer(*this, consumer->name());
   for (auto at = consumer->pending_.first(); at; at.next()) {
     pending_.erase(at.id(), alloc);
@@ -55,7 +61,7 @@ PendingEntry* StreamGroup::add_unassigned(const StreamId& id, SlabAllocator& all
 }
 
 PendingEntry* StreamGroup::assign(const StreamId& id, StreamConsumer* consumer, SlabAllocator& alloc) {
-  journal_pending(*this, id);
+  before_change(id);
   PendingEntry* entry = nullptr;
   // Mostly the id is behind all others.
   if (pending_.empty() || pending_.last().id() < id || (entry = find(id)) == nullptr) {
@@ -71,7 +77,7 @@ PendingEntry* StreamGroup::assign(const StreamId& id, StreamConsumer* consumer, 
 }
 
 bool StreamGroup::acknowledge(const StreamId& id, SlabAllocator& alloc) {
-  journal_pending(*this, id);
+  before_change(id);
   auto* entry = static_cast<PendingEntry*>(pending_.erase(id, alloc));
   if (entry == nullptr) return false;
   entry->consumer->pending_.erase(id, alloc);

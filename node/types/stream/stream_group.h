@@ -14,6 +14,7 @@
 
 namespace guccho::store {
 
+class GroupParts;
 class StreamConsumer;
 
 struct PendingEntry {
@@ -130,6 +131,12 @@ class StreamGroup {
   // True when it was there.
   bool acknowledge(const StreamId& id, SlabAllocator& alloc);
 
+  // Whoever changes a PendingEntry that assign() has not just returned calls this first.
+  void before_change(const StreamId& id) const;
+  // A snapshot's walk through this group; null: none.
+  GroupParts* walk() const { return walk_; }
+  void set_walk(GroupParts* walk) { walk_ = walk; }
+
   StreamGroup* copy(SlabAllocator& alloc) const;
   // Frees about `budget` allocations, and at last the group itself: false then.
   bool drain(size_t& budget, SlabAllocator& alloc);
@@ -143,6 +150,7 @@ class StreamGroup {
 
   IdTree pending_;
   NameArray<StreamConsumer> consumers_;
+  GroupParts* walk_ = nullptr;
   uint32_t name_size_;
 };
 

@@ -22,8 +22,8 @@ class StreamRecipe final : public Recipe {
   explicit StreamRecipe(Rebuilder& out) : Recipe(out, "XADD") {}
 
   void add_item(const void* item) override {
-    const auto& block = *static_cast<const store::StreamParts::Block*>(item);
-    rdb::for_each_entry(block.master, block.listpack, *this);
+    const auto* block = std::get_if<store::StreamParts::Block>(static_cast<const store::StreamParts::Item*>(item));
+    if (block != nullptr) rdb::for_each_entry(block->master, block->listpack, *this);
   }
 
   void begin_walk(const store::Entry& entry) override {

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <optional>
 #include <string>
@@ -252,6 +253,25 @@ struct BigValueUnderWrites : testing::TestWithParam<uint64_t> {
       if (stream.groups().size() > 0) stream.groups()[0]->last_id = id;
     });
   }
+  void change_group(uint64_t rarity_of_removals) {
+    store::StreamValue(keyspace, key, keyspace.find(key)).change([&](store::Stream& stream, store::SlabAllocator& alloc) {
+      store::StreamGroup* group = stream.find_group("group");
+      if (group == nullptr) group = stream.add_group("group", alloc);
+      const std::string name = std::array{"aaron", "alice", "bob", "carol"}[rng.below(4)];
+      store::StreamConsumer* consumer = group->consumers().find(name);
+      if (consumer == nullptr) consumer = group->add_consumer(name, UnixMillis(Millis(5)), alloc);
+      consumer->seen += Millis(1);
+      // Two thirds of these IDs were pending at the cut, and some lie behind the last one.
+      const store::StreamId id{1 + rng.below(1300), 'a' + rng.below(3)};
+      if (rng.below(rarity_of_removals) == 0)
+        return rng.below(3) == 0 ? stream.remove_group(group, alloc) : group->remove_consumer(consumer, alloc);
+      if (rng.below(2) == 0) {
+        group->acknowledge(id, alloc);
+      } else {
+        ++group->assign(id, consumer, alloc)->deliveries;
+      }
+    });
+  }
 };
 
 TEST_P(BigValueUnderWrites, AListComesAsItWasAtTheCut) {
@@ -315,6 +335,35 @@ TEST_P(BigValueUnderWrites, AStreamComesAsItWasAtTheCut) {
   begin();
   change_stream();
   EXPECT_GT(finish([&] { change_stream(); }), 10);
+  expect_the_cut();
+  expect_nothing_left();
+}
+
+TEST_P(BigValueUnderWrites, TheGroupsOfAStreamComeInPartsAsTheyWereAtTheCut) {
+  for (const uint64_t rarity_of_removals : {uint64_t{300}, UINT64_MAX}) {
+    make_stream();
+    begin();
+    size_t most = 0;
+    size_t made = 0;
+    finish([&] {
+      for (int i = 0; i < 20; ++i) change_group(rarity_of_removals);
+      most = std::max(most, sink->made() - made);
+      made = sink->made();
+    });
+    EXPECT_LT(most, 20'000u);  // of the 100 kB of pending entries
+    expect_the_cut();
+    expect_nothing_left();
+  }
+}
+
+TEST_P(BigValueUnderWrites, TheGroupsOfAStreamOutliveAnAbortedSnapshot) {
+  make_stream();
+  begin();
+  change_group(UINT64_MAX);
+  keyspace.abort_snapshot();
+  for (int i = 0; i < 20; ++i) change_group(UINT64_MAX);
+  begin();
+  finish([&] { change_group(UINT64_MAX); });
   expect_the_cut();
   expect_nothing_left();
 }

@@ -250,7 +250,7 @@ class GroupRead {
       StreamEntry entry;
       if (StreamWalk(stream_, at.id(), at.id()).next(entry)) {
         reply_stream_entry(c_.reply, entry);
-        store::journal_pending(*source_.group, at.id());
+        source_.group->before_change(at.id());
         PendingEntry& pending = *StreamGroup::entry(at);
         pending.delivered = c_.now;
         ++pending.deliveries;
