@@ -94,9 +94,10 @@ class Entry {
   enum class StringRepr : uint8_t { kInt, kEmbstr, kRawInline, kRawExternal };
   // Of a hash: fields and values in turn; a table; field, value and expiry in turn with an expiry at least; a table
   // with an expiry at least; field, value and expiry in turn, none of them set any more.
-  enum class HashRepr : uint8_t { kPacked, kTable, kPackedTimed, kTableTimed, kTriples };
+  // kSmallTable is laid out as kPacked, but has a text that makes it a table in Redis, and so for clients and in RDB.
+  enum class HashRepr : uint8_t { kPacked, kTable, kPackedTimed, kTableTimed, kTriples, kSmallTable = 6 };
   enum class ListRepr : uint8_t { kPacked, kBlocks };
-  enum class SetRepr : uint8_t { kIntegers, kPacked, kTable };
+  enum class SetRepr : uint8_t { kIntegers, kPacked, kTable, kSmallTable };
   enum class ZsetRepr : uint8_t { kPacked, kTree };
 
   // Longer strings lie outside their entry, where they can grow without moving it.

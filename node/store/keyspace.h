@@ -9,6 +9,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -52,6 +53,9 @@ struct PackedLimits {
   int32_t list_max_listpack_size = -2;  // elements of a packed list or block; negative: -1 to -5 are 4 KiB to 64 KiB
   size_t stream_node_max_bytes = 4096;
   size_t stream_node_max_entries = 100;
+
+  // A hash or set with a long text stays packed up to this size, since a table's header would be much of its memory.
+  static constexpr bool fits_small_table(size_t elements, size_t bytes) { return elements <= 16 && bytes <= 960; }
 };
 
 // What becomes of a key's expiry when its value is replaced.
@@ -472,7 +476,7 @@ class Keyspace {
   std::array<Relaxed<uint8_t>, SlotSet::kBytes> non_empty_;  // as for SlotSet::from_bytes()
 
   size_t freed_ = 0;
-  std::vector<DetachedSlot> detached_slots_;
+  std::deque<DetachedSlot> detached_slots_;
   std::vector<Structure*> detached_structures_;
   Relaxed<size_t> pending_;
   Relaxed<size_t> kept_for_snapshot_;

@@ -145,6 +145,7 @@ void HashValue::persist(std::string_view field) {
 void HashValue::change_expiry(std::string_view field, int64_t expiry) {
   keyspace_.before_change(key_);
   Keyspace::Charge charge(keyspace_, key_.slot);
+  if (is_small_table()) convert_to_table();
   if (is_table()) {
     HashTable& hash = table();
     const uint64_t field_hash = hash_bytes(field);

@@ -35,8 +35,8 @@ const HashTable& table_of(const Entry& entry) {
 }  // namespace
 
 size_t hash_size(const Entry& entry) {
-  if (entry.repr() == kPacked) return listpack_of(entry).count() / 2;
-  return is_packed(entry) ? listpack_of(entry).count() / 3 : table_of(entry).table.size();
+  if (!is_packed(entry)) return table_of(entry).table.size();
+  return has_triples(entry) ? listpack_of(entry).count() / 3 : listpack_of(entry).count() / 2;
 }
 
 std::optional<std::string_view> packed_hash_bytes(const Entry& entry) {
@@ -160,9 +160,13 @@ bool HashValue::set(std::string_view field, std::string_view value, Ttl ttl) {
     const PackedLimits& limits = keyspace_.packed_limits();
     const bool short_texts =
         field.size() <= limits.hash_max_listpack_value && value.size() <= limits.hash_max_listpack_value;
-    if (short_texts && listpack_of(*entry_).has_room(field.size() + value.size())) {
-      if (packed() && ttl.kind != Ttl::Kind::kAt) return set_packed(field, value);
-      return set_triple(field, value, ttl);
+    const bool stays_in_pairs = packed() && ttl.kind != Ttl::Kind::kAt;
+    if (short_texts && !is_small_table() && listpack_of(*entry_).has_room(field.size() + value.size()))
+      return stays_in_pairs ? set_packed(field, value) : set_triple(field, value, ttl);
+    const size_t bytes = entry_->external().size + field.size() + value.size();
+    if (stays_in_pairs && PackedLimits::fits_small_table(size() + 1, bytes)) {
+      entry_->set_repr(static_cast<uint8_t>(Entry::HashRepr::kSmallTable));
+      return set_packed(field, value);
     }
     convert_to_table();
   }

@@ -74,7 +74,8 @@ class HashValue {
   void random(Rng& rng, const Visit& visit) const;
 
  private:
-  bool packed() const { return entry_->repr() == uint8_t(Entry::HashRepr::kPacked); }
+  bool is_small_table() const { return entry_->repr() == uint8_t(Entry::HashRepr::kSmallTable); }
+  bool packed() const { return entry_->repr() == uint8_t(Entry::HashRepr::kPacked) || is_small_table(); }
   static bool is_table(const Entry& entry) {
     // Of the representations these two are odd.
     static_assert(uint8_t(Entry::HashRepr::kTable) == 1 && uint8_t(Entry::HashRepr::kTableTimed) == 3);

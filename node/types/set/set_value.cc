@@ -68,6 +68,7 @@ size_t SetView::size() const {
   switch (repr_of(*entry_)) {
     case Repr::kIntegers:
       return Intset(block_of(*entry_)).count();
+    case Repr::kSmallTable:
     case Repr::kPacked:
       return Listpack(block_of(*entry_)).count();
     case Repr::kTable:
@@ -83,6 +84,7 @@ bool SetView::contains(std::string_view member) const {
       const auto value = parse_integer(member);
       return value && Intset(block_of(*entry_)).contains(*value);
     }
+    case Repr::kSmallTable:
     case Repr::kPacked:
       return Listpack(block_of(*entry_)).find(member) != Listpack::kEnd;
     case Repr::kTable:
@@ -99,7 +101,7 @@ void SetView::for_each_while(const std::function<bool(std::string_view)>& visit)
     for (size_t i = 0; i < set.count(); ++i) {
       if (!visit(print_integer(set.at(i), scratch))) return;
     }
-  } else if (repr_of(*entry_) == Repr::kPacked) {
+  } else if (!is_table()) {
     const Listpack pack(block_of(*entry_));
     for (size_t at = pack.first(); at != Listpack::kEnd; at = pack.next(at)) {
       if (!visit(pack.get(at).text(scratch))) return;
@@ -138,6 +140,7 @@ void SetView::random(Rng& rng, const Visit& visit) const {
   switch (repr_of(*entry_)) {
     case Repr::kIntegers:
       return visit(print_integer(Intset(block_of(*entry_)).at(rng.below(members)), scratch));
+    case Repr::kSmallTable:
     case Repr::kPacked: {
       const Listpack pack(block_of(*entry_));
       return visit(pack.get(pack.position_of(rng.below(members))).text(scratch));
@@ -192,7 +195,7 @@ void SetValue::expect(std::string_view first, size_t members) {
     const bool integers = members <= most_integers(limits) && parse_integer(first).has_value();
     make(integers ? Repr::kIntegers : members <= limits.set_max_listpack_entries ? Repr::kPacked : Repr::kTable);
   } else if ((repr() == Repr::kIntegers && members > most_integers(limits)) ||
-             (repr() == Repr::kPacked && members > limits.set_max_listpack_entries)) {
+             (repr() != Repr::kIntegers && members > limits.set_max_listpack_entries)) {
     convert_to_table();
   }
 }
@@ -237,10 +240,13 @@ bool SetValue::add(std::string_view member) {
   }
   ListpackBlock pack(entry_->external(), keyspace_.allocator());
   if (pack.view().find(member) != Listpack::kEnd) return false;
-  if (pack.view().count() >= limits.set_max_listpack_entries || member.size() > limits.set_max_listpack_value ||
-      !pack.view().has_room(member.size())) {
-    convert_to_table();
-    return table().add(member, keyspace_.allocator());
+  if (repr() == Repr::kSmallTable || pack.view().count() >= limits.set_max_listpack_entries ||
+      member.size() > limits.set_max_listpack_value || !pack.view().has_room(member.size())) {
+    if (!PackedLimits::fits_small_table(pack.view().count() + 1, entry_->external().size + member.size())) {
+      convert_to_table();
+      return table().add(member, keyspace_.allocator());
+    }
+    entry_->set_repr(static_cast<uint8_t>(Repr::kSmallTable));
   }
   pack.append(member);
   entry_->set_external(pack.external());

@@ -39,6 +39,22 @@ struct HashExpiry : testing::Test {
   }
 };
 
+TEST_F(HashExpiry, AFewLongValuesStayPackedUntilOneExpires) {
+  const std::string value(73, 'v');
+  for (const char* field : {"a", "b", "c"}) hash().set(field, value);
+  hash().set("d", "short");
+  EXPECT_EQ(encoding(), "hashtable");
+  EXPECT_FALSE(packed_hash_bytes(*keyspace.find(key)));
+  EXPECT_LT(keyspace.memory_usage(*keyspace.find(key)), 3 * value.size() + 100);
+  EXPECT_TRUE(hash().erase("d"));
+  hash().set_expiry("b", at(50));
+  EXPECT_EQ(encoding(), "hashtable");
+  EXPECT_EQ(hash().size(), 3U);
+  EXPECT_EQ(hash().expiry("b"), 50);
+  IntText scratch;
+  EXPECT_EQ(hash().get("c", scratch), value);
+}
+
 TEST_F(HashExpiry, PackedFieldsLieInTheOrderOfTheirExpiries) {
   hash().set("a", "1");
   hash().set("b", "2");

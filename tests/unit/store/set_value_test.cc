@@ -137,6 +137,21 @@ TEST(SetValueTest, StepsBetweenTheForms) {
   }
 }
 
+TEST(SetValueTest, AFewLongMembersTakeLittleMoreThanTheirBytes) {
+  Keyspace keyspace(0, 1);
+  SetValue set(keyspace, key_ref("set"), nullptr);
+  Model model;
+  for (char letter = 'a'; letter <= 'z'; ++letter) {
+    ASSERT_TRUE(set.add(*model.emplace(73, letter).first));
+    ASSERT_EQ(encoding(set), "hashtable");
+    ASSERT_EQ(members(set.view()), model);
+    if (model.size() == 3) {
+      EXPECT_LT(keyspace.memory_usage(*set.entry()), 3 * 73 + 80);
+    }
+  }
+  EXPECT_TRUE(set.view().is_table());
+}
+
 TEST(SetValueTest, CopiesAndIsFreedInSteps) {
   Keyspace keyspace(0, 1);
   SetValue set(keyspace, key_ref("{a}1"), nullptr);
