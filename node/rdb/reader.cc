@@ -289,8 +289,13 @@ Status Reader::read_count(Input& in) {
                                                 : State::kString;
   // The count is not trusted: the bytes that have arrived bound it.
   const size_t expected = in_parts_ ? 0 : std::min<uint64_t>(strings_left_, (buffer_.size() - taken_) / 4);
-  if (state_ == State::kString) parts_.strings.reserve(expected);
-  if (state_ == State::kScored) parts_.scored.reserve(expected);
+  if (type_->shape == Shape::kPairs) {
+    parts_.timed.reserve(expected / 2);
+  } else if (state_ == State::kString) {
+    parts_.strings.reserve(expected);
+  } else if (is_scored) {
+    parts_.scored.reserve(expected);
+  }
   return count == 0 ? finish_value() : Status{};
 }
 
@@ -304,8 +309,15 @@ Status Reader::read_value_string(Input& in) {
     }
     parts_.containers.push_back(static_cast<Container>(container));
   }
-  parts_.strings.push_back(std::move(string));
-  return end_element(sizeof(std::string) + parts_.strings.back().size());
+  const size_t bytes = sizeof(std::string) + string.size();
+  if (type_->shape != Shape::kPairs) {
+    parts_.strings.push_back(std::move(string));
+  } else if (strings_left_ % 2 == 0) {
+    parts_.timed.emplace_back(std::move(string));
+  } else {
+    parts_.timed.back().value = std::move(string);
+  }
+  return end_element(bytes);
 }
 
 Status Reader::read_scored(Input& in) {

@@ -141,8 +141,6 @@ class HashCodec final : public Codec {
         return hash_of(form, read_ziplist(parts.strings[0]));
       case ValueType::kHashZipmap:
         return hash_of(form, read_zipmap(parts.strings[0]));
-      case ValueType::kHash:
-        return hash_of(form, std::move(parts.strings));
       case ValueType::kHashTimedListpack:
         return timed_hash_of(parts.strings[0]);
       default:
