@@ -15,7 +15,7 @@ COPY . .
 RUN ./dev build release guccho-node guccho-operator guccho
 
 FROM ${BASE}
-ARG PACKAGES="libprometheus-cpp-core1.0 libcpprest2.10 libpugixml1v5 liblzf1 liblua5.1-0 lua-bitop zlib1g libzstd1 libstemmer0d age redis-tools ca-certificates"
+ARG PACKAGES="libprometheus-cpp-core1.0 libcpprest2.10 libpugixml1v5 liblua5.1-0 lua-bitop zlib1g libzstd1 libstemmer0d age redis-tools ca-certificates"
 ARG PACKAGES_bookworm="libgrpc++1.51 libprotobuf32 libfmt9 libspdlog1.10 libyaml-cpp0.7 libre2-9 libsimdjson14 libutf8proc2 libhwy1 libssl3 libcurl4 libabsl20220623 libboost-filesystem1.74.0"
 ARG PACKAGES_trixie="libgrpc++1.51t64 libprotobuf32t64 libfmt10 libspdlog1.15 libyaml-cpp0.8 libre2-11 libsimdjson25 libutf8proc3 libhwy1t64 libssl3t64 libcurl4t64 libabsl20240722 libboost-filesystem1.83.0"
 RUN . /etc/os-release \

@@ -2,7 +2,6 @@
 #include "node/rdb/input.h"
 
 #include <fmt/core.h>
-#include <liblzf/lzf.h>
 
 #include <algorithm>
 #include <bit>
@@ -11,6 +10,7 @@
 
 #include "node/base/real.h"
 #include "node/rdb/format.h"
+#include "node/rdb/lzf.h"
 
 namespace guccho::rdb {
 
@@ -127,11 +127,11 @@ std::string Input::compressed() {
     refuse("a compressed string whose sizes cannot be right");
     return out;
   }
-  out.resize(size);
-  if (lzf_decompress(packed.data(), static_cast<unsigned>(packed_size), out.data(), static_cast<unsigned>(size)) !=
-      size) {
-    refuse("a compressed string that does not decompress");
-  }
+  out.resize_and_overwrite(size + lzf::kSlack, [&](char* text, size_t /*room*/) {
+    const std::optional<lzf::Decoded> decoded = lzf::decode(packed, text, 0, SIZE_MAX, size);
+    return decoded && decoded->taken == packed.size() ? decoded->end : 0;
+  });
+  if (out.size() != size) refuse("a compressed string that does not decompress");
   return out;
 }
 

@@ -1,14 +1,12 @@
-// LZF in steps; liblzf decodes only a whole string at once.
+// Keeps the window of an LZF string between its steps.
 #include "node/rdb/long_string.h"
 
 #include <algorithm>
-#include <cstring>
+
+#include "node/rdb/lzf.h"
 
 namespace guccho::rdb {
 namespace {
-
-constexpr size_t kLzfWindow = 8192;
-constexpr size_t kLzfLongestRun = 264;
 
 std::unexpected<Error> bad_compression() {
   return fail("a compressed string that does not decompress");
@@ -31,42 +29,20 @@ Result<size_t> LongString::decode(std::string_view input, size_t most, std::stri
   input_left_ -= *taken;
   if (input_left_ == 0 && left_ != 0) return bad_compression();
   out.append(window_, known);
-  window_.erase(0, window_.size() - std::min(window_.size(), kLzfWindow));
+  window_.erase(0, window_.size() - std::min(window_.size(), lzf::kWindow));
   return taken;
 }
 
 // Decodes whole codes to the end of the window.
 Result<size_t> LongString::decompress(std::string_view input, size_t most) {
-  const auto byte = [input](size_t i) -> size_t { return static_cast<uint8_t>(input[i]); };
-  size_t end = window_.size();
-  const size_t enough = end + std::min(most, input.size() * kLzfLongestRun);
-  window_.resize(enough + kLzfLongestRun);
-  char* const text = window_.data();
-  size_t at = 0;
-  while (at < input.size() && end < enough) {
-    const size_t kind = byte(at) >> 5;
-    const size_t code = kind == 0 ? byte(at) + 2 : kind == 7 ? 3 : 2;
-    if (code > input.size() - at) break;
-    const size_t run = kind == 0 ? code - 1 : kind + 2 + (kind == 7 ? byte(at + 1) : 0);
-    if (run > left_) return bad_compression();
-    if (kind == 0) {
-      std::memcpy(text + end, input.data() + at + 1, run);
-    } else {
-      const size_t back = ((byte(at) & 0x1f) << 8) + byte(at + code - 1) + 1;
-      if (back > end) return bad_compression();
-      // A run may repeat its own first bytes.
-      if (back == 1) {
-        std::memset(text + end, text[end - 1], run);
-      } else {
-        for (size_t i = end; i < end + run; ++i) text[i] = text[i - back];
-      }
-    }
-    at += code;
-    end += run;
-    left_ -= run;
-  }
-  window_.resize(end);
-  return at;
+  const size_t known = window_.size();
+  const size_t enough = known + std::min(most, input.size() * lzf::kLongestRun);
+  window_.resize(enough + lzf::kLongestRun + lzf::kSlack);
+  const std::optional<lzf::Decoded> decoded = lzf::decode(input, window_.data(), known, enough, known + left_);
+  if (!decoded) return bad_compression();
+  left_ -= decoded->end - known;
+  window_.resize(decoded->end);
+  return decoded->taken;
 }
 
 }  // namespace guccho::rdb

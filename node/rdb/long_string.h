@@ -1,7 +1,4 @@
 // Decoding a long string of RDB as its bytes arrive, plain or compressed, so that nobody holds it twice.
-//
-// LZF is a row of codes. 000lllll: l + 1 literal bytes follow. lllooooo [llllllll] oooooooo: repeat l + 2 bytes from
-// o + 1 bytes back; the second byte is there when the first l is 7, and adds to it.
 #pragma once
 
 #include <cstdint>

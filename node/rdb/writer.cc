@@ -1,13 +1,12 @@
 // Serialising entries and framing the stream.
 #include "node/rdb/writer.h"
 
-#include <liblzf/lzf.h>
-
 #include <algorithm>
 
 #include "node/base/crc.h"
 #include "node/rdb/codec.h"
 #include "node/rdb/format.h"
+#include "node/rdb/lzf.h"
 #include "node/store/integer.h"
 
 namespace guccho::rdb {
@@ -48,14 +47,12 @@ bool append_integer(std::string& out, int64_t value) {
 
 bool append_compressed(std::string& out, std::string_view bytes) {
   if (bytes.size() < kMinCompress || bytes.size() > kMaxCompress) return false;
-  std::string packed(bytes.size() - kMinGain, '\0');
-  const unsigned size = lzf_compress(bytes.data(), static_cast<unsigned>(bytes.size()), packed.data(),
-                                     static_cast<unsigned>(packed.size()));
-  if (size == 0) return false;
+  const std::optional<std::string> packed = lzf::compress(bytes, bytes.size() - kMinGain);
+  if (!packed) return false;
   append_special(out, StringEncoding::kLzf);
-  append_length(out, size);
+  append_length(out, packed->size());
   append_length(out, bytes.size());
-  out.append(packed, 0, size);
+  out += *packed;
   return true;
 }
 

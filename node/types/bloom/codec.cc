@@ -1,6 +1,6 @@
 // Writes version 4, page by page.
 //
-// A bitmap that lacks many pages is written as an LZF string (rdb/long_string.h). The size of such a string precedes
+// A bitmap that lacks many pages is written as an LZF string (rdb/lzf.h). The size of such a string precedes
 // its bytes, so we use no compressor: an existing page becomes literal bytes, and a missing one repetitions of a zero.
 #include "node/types/bloom/codec.h"
 
