@@ -10,6 +10,7 @@
 #include <charconv>
 #include <utility>
 
+#include "node/base/clock.h"
 #include "node/base/growth.h"
 #include "node/base/pages.h"
 
@@ -27,6 +28,7 @@ std::atomic<uint64_t> write_line_bytes{0};
 std::atomic<uint64_t> awaited_bytes{0};
 std::atomic<uint64_t> wanted_bytes{0};
 std::atomic<uint64_t> bytes_at_rest{0};
+std::atomic<uint64_t> compacts_until{0};  // by nanos_now()
 std::atomic<bool> can_evict_keys{false};
 
 thread_local size_t unreported_growth = 0;
@@ -136,9 +138,17 @@ bool detail::replace_promise(uint64_t old_bytes, uint64_t bytes, uint64_t line) 
   const uint64_t promised = promised_bytes.fetch_add(tried - old_bytes) + tried - old_bytes;
   const bool fits =
       bytes == 0 || (bytes <= line && (taken_bytes.load() + promised <= line || measure_memory() + promised <= line));
-  if (!fits) promised_bytes.fetch_sub(tried);
+  if (!fits) {
+    constexpr uint64_t kCompactionNanos = 1'000'000'000;
+    promised_bytes.fetch_sub(tried);
+    compacts_until.store(nanos_now() + kCompactionNanos, std::memory_order_relaxed);
+  }
   publish_pressure();
   return fits;
+}
+
+bool needs_compaction() {
+  return is_memory_tight() || nanos_now() < compacts_until.load(std::memory_order_relaxed);
 }
 
 uint64_t promised_memory() {

@@ -106,6 +106,8 @@ inline bool is_memory_short() {
 inline bool is_memory_tight() {
   return memory_pressure() != Pressure::kNone || is_memory_short();
 }
+// Memory is tight, or a promise was refused in the last second. Holes and free pages should then go back to the system.
+bool needs_compaction();
 
 // The memory that one owner waits for. One thread at a time.
 class AwaitedMemory {

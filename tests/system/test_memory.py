@@ -102,6 +102,17 @@ class OrdinaryDays(Limited):
         admin.call(server, "SetLiveSettings", r'guard { fencing_term: 1 } text: "guccho-live-settings 1\n"')
         self.assertEqual(int(server.info("memory")["maxmemory"]), 384 * MIB)
 
+    def test_a_command_that_lacks_room_gets_the_holes_of_a_node_that_is_not_tight(self):
+        server = self.node(activedefrag="no")
+        self.write(server, "key", 170_000, 900)
+        with server.connect() as connection:
+            for first in range(0, 300_000, 10_000):
+                connection.call("RPUSH", "list", *(f"{number:040}" for number in range(first, first + 10_000)))
+            connection.call("DEL", *(f"key{number}" for number in range(170_000) if number % 4))
+            sort = ("SORT_RO", "list", "ALPHA")
+            self.assertRegex(str(connection.pipeline([sort])[0]), "^OOM")
+            until(lambda: isinstance(connection.pipeline([sort])[0], list), 20, "the node has made room")
+
     def test_values_that_change_in_size(self):
         server = self.node()
         for step, (count, size) in enumerate([(250_000, 1000), (200_000, 100), (6000, 10_000), (600, 100_000), (60_000, 1500)]):

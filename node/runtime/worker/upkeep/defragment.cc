@@ -44,7 +44,7 @@ bool Defragmenter::watch_memory_limit() {
     if (loose(i) > loose(worst)) worst = i;
   }
   settled_holes_.set(all_settled);
-  if (thorough_ || !is_memory_tight() || all_loose <= memory_lines().band / 2 / workers_) return thorough_;
+  if (thorough_ || !needs_compaction() || all_loose <= memory_lines().band / 2 / workers_) return thorough_;
   thorough_ = true;
   thorough_index_ = worst;
   keyspace_ = keyspaces[worst].get();

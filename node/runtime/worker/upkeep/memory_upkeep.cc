@@ -42,7 +42,7 @@ void MemoryUpkeep::look_after_partition() {
     largest = std::max(largest, keyspace->allocator().mapped().largest(memory_limit() / 4));
   }
   largest_value_.set(largest);
-  is_give_back_due_ |= memory_limit() != 0 && is_memory_tight();
+  is_give_back_due_ |= memory_limit() != 0 && needs_compaction();
 }
 
 void MemoryUpkeep::look_after_clients(bool once_a_second) {
