@@ -139,9 +139,10 @@ std::string info(const Snapshot& snapshot, std::span<const std::string_view> sec
   return out;
 }
 
-bool info_shows_commands(std::span<const std::string_view> sections) {
+bool info_shows_histograms(std::span<const std::string_view> sections) {
   return std::ranges::any_of(kSections, [sections](const Shown& shown) {
-    return (shown.section == Section::kCommandstats || shown.section == Section::kLatencystats) && wanted(shown, sections);
+    using enum Section;
+    return (shown.section == kCommandstats || shown.section == kLatencystats || shown.section == kGuccho) && wanted(shown, sections);
   });
 }
 

@@ -14,8 +14,8 @@ namespace guccho::metrics {
 // nothing. The order is fixed. Lines end with \r\n, a blank line is between sections.
 std::string info(const Snapshot& snapshot, std::span<const std::string_view> sections);
 
-// Whether that text needs Snapshot::commands, which cost more to gather than all the rest.
-bool info_shows_commands(std::span<const std::string_view> sections);
+// Whether that text needs Snapshot::commands or the histograms of the workers, which cost more to gather than all the rest.
+bool info_shows_histograms(std::span<const std::string_view> sections);
 
 // The text of CLUSTER INFO.
 std::string cluster_info(const Snapshot& snapshot);

@@ -46,18 +46,22 @@ void DatabasePart::add(const DatabasePart& more) {
   timed_hashes += more.timed_hashes;
 }
 
-void add_worker(Snapshot& snapshot, const WorkerStats& stats, const std::vector<std::string>& command_names) {
+void add_worker_counters(Snapshot& snapshot, const WorkerStats& stats) {
   WorkerTotals& t = snapshot.workers;
   for (const WorkerField& field : kWorkerFields) {
     const uint64_t value = (stats.*field.from).value();
     uint64_t& total = t.*field.to;
     total = field.combine == Combine::kMaxLevel ? std::max(total, value) : total + value;
   }
-  t.exclusive_latency.add(stats.exclusive_latency);
-  t.loop_latency.add(stats.loop_latency);
-  t.loop_cpu.add(stats.loop_cpu);
   t.loop_cpu_max_nanos = std::max(t.loop_cpu_max_nanos, stats.loop_cpu_max_nanos.value());
   add_errors(t, stats.errors);
+}
+
+void add_worker(Snapshot& snapshot, const WorkerStats& stats, const std::vector<std::string>& command_names) {
+  add_worker_counters(snapshot, stats);
+  snapshot.workers.exclusive_latency.add(stats.exclusive_latency);
+  snapshot.workers.loop_latency.add(stats.loop_latency);
+  snapshot.workers.loop_cpu.add(stats.loop_cpu);
   add_commands(snapshot, stats, command_names);
 }
 

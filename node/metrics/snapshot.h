@@ -390,5 +390,7 @@ struct Snapshot {
 
 // Adds one worker's numbers. `command_names` by command index; all workers are given the same ones.
 void add_worker(Snapshot& snapshot, const WorkerStats& stats, const std::vector<std::string>& command_names);
+// The same without the histograms and the commands.
+void add_worker_counters(Snapshot& snapshot, const WorkerStats& stats);
 
 }  // namespace guccho::metrics

@@ -4,6 +4,7 @@
 #include <malloc.h>
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "node/base/clock.h"
@@ -22,7 +23,7 @@ Diagnostics::Diagnostics(Node& node, NodeState& state)
 // ---- statistics ----
 
 std::string Diagnostics::info(std::span<const std::string_view> sections, bool standalone) {
-  metrics::Snapshot snapshot = measure(metrics::info_shows_commands(sections));
+  metrics::Snapshot snapshot = measure(metrics::info_shows_histograms(sections));
   if (standalone) metrics::show_as_standalone(snapshot);
   return metrics::info(snapshot, sections);
 }
@@ -40,8 +41,11 @@ void Diagnostics::reset_statistics() {
 // Calls of commands that write. Cheaper than to count changes, which would cost each of them.
 uint64_t Diagnostics::write_count() const {
   uint64_t sum = writes_before_reset_.load();
-  for (size_t id = 0; id < commands::command_id_count(); ++id) {
-    if (!commands::command_by_id(static_cast<uint16_t>(id)).has(commands::kWrite)) continue;
+  static const auto kWrites =
+      std::views::iota(uint16_t{0}, static_cast<uint16_t>(commands::command_id_count())) |
+      std::views::filter([](uint16_t id) { return commands::command_by_id(id).has(commands::kWrite); }) |
+      std::ranges::to<std::vector>();
+  for (const uint16_t id : kWrites) {
     for (const auto& w : state_.workers.all()) {
       const uint64_t failed = w->stats().commands[id].failed.value();
       sum += std::max(w->stats().commands[id].calls.value(), failed) - failed;
@@ -92,7 +96,7 @@ commands::CommandLatency Diagnostics::command_latency(const commands::CommandSpe
 // ---- memory ----
 
 commands::MemoryStatus Diagnostics::memory_status() const {
-  const metrics::Snapshot s = measure(/*with_commands=*/false);
+  const metrics::Snapshot s = measure(/*with_histograms=*/false);
   uint64_t dataset = 0;
   for (const store::Keyspace* k : state_.workers.keyspaces()) dataset += k->used_bytes();
   const uint64_t used = s.used_memory();

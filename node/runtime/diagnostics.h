@@ -21,7 +21,7 @@ class Diagnostics final : public commands::DiagnosticsHost {
   Diagnostics(Node& node, NodeState& state);
 
   // Any thread.
-  metrics::Snapshot measure(bool with_commands = true) const;
+  metrics::Snapshot measure(bool with_histograms = true) const;
   // About ten times a second, by the control thread: the rates that INFO shows, and the peak of used memory.
   void sample_statistics();
   // Calls of commands that write, since the start.

@@ -145,7 +145,7 @@ void Diagnostics::sample_statistics() {
   rates_.sample(monotonic_now(), totals);
 }
 
-metrics::Snapshot Diagnostics::measure(bool with_commands) const {
+metrics::Snapshot Diagnostics::measure(bool with_histograms) const {
   metrics::Snapshot s;
   const auto config = state_.config();
   const UnixMillis now = wall_now();
@@ -183,17 +183,19 @@ metrics::Snapshot Diagnostics::measure(bool with_commands) const {
   s.latency_tracking = config->latency_tracking;
   s.latency_percentiles = config->latency_tracking_info_percentiles;
 
-  const std::vector<std::string> no_commands;
-  for (const auto& w : state_.workers.all()) metrics::add_worker(s, w->stats(), with_commands ? command_names() : no_commands);
+  for (const auto& w : state_.workers.all())
+    with_histograms ? metrics::add_worker(s, w->stats(), command_names()) : metrics::add_worker_counters(s, w->stats());
   s.memory.startup = startup_memory_;
-  s.memory.rss = resident_memory();
-  s.memory.account = state_.memory_keeper.account();
+  const Resident resident = read_resident();
+  s.memory.rss = resident.anonymous + resident.files;
+  s.memory.account = state_.memory_keeper.account(resident);
   s.memory.maxmemory = config->maxmemory;
   s.server.search_indexes = state_.search.catalog()->contents().indexes.size();
   s.server.search_cursors = state_.search.cursors().size();
   static const config::Directive& policy = *config::find_directive("maxmemory-policy");
   s.memory.maxmemory_policy = policy.print(policy, *config);
-  s.memory.total_system = static_cast<uint64_t>(sysconf(_SC_PHYS_PAGES)) * static_cast<uint64_t>(sysconf(_SC_PAGESIZE));
+  static const uint64_t kTotalSystem = static_cast<uint64_t>(sysconf(_SC_PHYS_PAGES)) * static_cast<uint64_t>(sysconf(_SC_PAGESIZE));
+  s.memory.total_system = kTotalSystem;
   s.memory.allocator = "guccho-slab";
   uint64_t held = state_.workers.size() * Worker::kBaseMemory;
   for (const store::Keyspace* k : state_.workers.keyspaces()) held += k->held_bytes();

@@ -95,7 +95,7 @@ void MemoryKeeper::step(Instant now) {
   }
   if (memory_limit() == 0) return give_orders({});
   set_trim_threshold(now);
-  if (is_memory_tight()) trim_heap(now);
+  if (needs_compaction()) trim_heap(now);
   give_orders(budget_.step(now, memory_lines(), usage()));
 }
 
@@ -129,7 +129,7 @@ void MemoryKeeper::follow_limit() {
   mallopt(M_MMAP_THRESHOLD, static_cast<int>(std::max(memory_lines().band / 2, kMebibyte)));
 }
 
-metrics::MemoryAccount MemoryKeeper::account() const {
+metrics::MemoryAccount MemoryKeeper::account(const Resident& resident) const {
   metrics::MemoryAccount a;
   for (uint16_t i = 0; i < node_.workers.size(); ++i) {
     Worker& worker = node_.workers.at(i);
@@ -154,7 +154,7 @@ metrics::MemoryAccount MemoryKeeper::account() const {
   a.replication = node_.log.resident_bytes() + node_.host.replica_buffer_bytes();
   const uint64_t stacks = (node_.workers.size() + kServiceThreads) * kStackBytes;
   a.threads = workers_heap_ + stacks;
-  a.program = static_data_ + read_resident().files;
+  a.program = static_data_ + resident.files;
   a.other = other_heap_.load();
   a.outside_heap += a.data + a.fragmentation + stacks + a.program;
   a.kernel = kernel_memory_.load();

@@ -44,7 +44,7 @@ class MemoryKeeper {
   // The kernel's buffers of this container's sockets, where they count against the limit.
   uint64_t socket_memory() const { return socket_memory_.load(std::memory_order_relaxed); }
 
-  metrics::MemoryAccount account() const;
+  metrics::MemoryAccount account(const Resident& resident = read_resident()) const;
   // Gives back the free end of the calling thread's heap, while the keeper wants that. malloc_trim() does not reach it.
   static void trim_own_heap();
 
