@@ -45,7 +45,7 @@ void Acceptor::on_events(uint32_t) {
       accepted(peer);
     } else if (errno == EAGAIN) {
       reported_ = false;
-      return;
+      return drained();
     } else if (errno != EINTR && errno != ECONNABORTED) {
       return rest();
     }

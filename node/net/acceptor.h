@@ -16,9 +16,14 @@ class Acceptor : public EventHandler {
   void start(Poller& poller);
   void on_events(uint32_t events) final;
 
+ protected:
+  int listening_socket() const { return socket_.get(); }
+
  private:
   // Takes peer.fd.
   virtual void accepted(const Accepted& peer) = 0;
+  // No connection waits any more.
+  virtual void drained() {}
   void rest();
 
   Descriptor socket_;

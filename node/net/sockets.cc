@@ -218,8 +218,9 @@ void set_cork(int fd, bool is_on) {
 }
 
 void set_keepalive(int fd, config::Seconds interval) {
-  const int on = 1;
+  const int on = interval.count() > 0 ? 1 : 0;
   setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
+  if (on == 0) return;
   const int idle = static_cast<int>(interval.count());
   setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle, sizeof idle);
   const int between = std::max(1, idle / 3);

@@ -38,6 +38,7 @@ bool has_unread_input(int fd);
 void set_no_delay(int fd);
 // While it is on, the kernel keeps a last partial packet back.
 void set_cork(int fd, bool is_on);
+// An interval of 0 switches it off.
 void set_keepalive(int fd, config::Seconds interval);
 
 // "ip:port", with brackets around IPv6.

@@ -58,6 +58,19 @@ void Listener::refuse(int fd, const char* text) {
   node_.workers.at(0).stats().connections_rejected.add();  // no other thread adds to it
 }
 
+// A connection inherits the options that the listening socket had when it was established. That saves five system calls.
+void Listener::set_options(int fd, config::Seconds keepalive) {
+  const auto set = [keepalive](int socket) {
+    net::set_no_delay(socket);
+    net::set_keepalive(socket, keepalive);
+  };
+  if (std::exchange(keepalive_, keepalive) != keepalive) {
+    set(listening_socket());
+    are_options_inherited_ = false;
+  }
+  if (!are_options_inherited_) set(fd);
+}
+
 void Listener::accepted(const net::Accepted& peer) {
   const auto config = node_.config();
   if (config->protected_mode && !node_.users.password_required() && !peer.is_loopback)
@@ -68,10 +81,7 @@ void Listener::accepted(const net::Accepted& peer) {
     return refuse(peer.fd, plain ? "-ERR max number of clients reached\r\n"
                                  : "-ERR max number of clients + cluster connections reached\r\n");
   }
-  if (!peer.is_unix) {
-    net::set_no_delay(peer.fd);
-    if (config->tcp_keepalive.count() > 0) net::set_keepalive(peer.fd, config->tcp_keepalive);
-  }
+  if (!peer.is_unix) set_options(peer.fd, config->tcp_keepalive);
   auto stream = std::make_shared<net::Stream>(accept_client(peer.fd, kind_.kind, *config, node_));
   Worker& worker = node_.workers.at(next_worker_);
   next_worker_ = static_cast<uint16_t>((next_worker_ + 1) % node_.workers.size());

@@ -2,8 +2,10 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include "node/base/port_role.h"
+#include "node/config/config.h"
 #include "node/net/acceptor.h"
 
 namespace guccho::runtime {
@@ -28,12 +30,16 @@ class Listener final : public net::Acceptor {
 
  private:
   void accepted(const net::Accepted& peer) override;
+  void drained() override { are_options_inherited_ = keepalive_.has_value(); }
+  void set_options(int fd, config::Seconds keepalive);
   void refuse(int fd, const char* text);
 
   NodeState& node_;
   PortUse kind_;
   uint16_t outside_port_;
   uint16_t next_worker_ = 0;
+  std::optional<config::Seconds> keepalive_;  // of the listening socket
+  bool are_options_inherited_ = false;        // by each connection that waits
 };
 
 }  // namespace guccho::runtime

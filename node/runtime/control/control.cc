@@ -479,7 +479,7 @@ void Control::open_link(const cluster::OpenLink& request) {
   net::set_no_delay(*fd);
   // In a large cluster most links are idle, and a firewall must not forget them.
   constexpr config::Seconds kLongestIdleTime{30};
-  if (config->tcp_keepalive.count() > 0) net::set_keepalive(*fd, std::min(config->tcp_keepalive, kLongestIdleTime));
+  net::set_keepalive(*fd, std::min(config->tcp_keepalive, kLongestIdleTime));
   links_[request.link.value] = std::make_unique<Link>(*this, request.link, guard_->dial(*fd, request),
                                                       guard::Address{request.ip, request.bus_port});
   link_count_.set(links_.size());

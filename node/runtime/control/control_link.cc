@@ -228,7 +228,7 @@ void Control::BusPort::accepted(const net::Accepted& peer) {
   const auto config = control_.node_.state().config();
   net::set_no_delay(peer.fd);
   // Nothing else ends the link of a host that went dark.
-  if (config->tcp_keepalive.count() > 0) net::set_keepalive(peer.fd, config->tcp_keepalive);
+  net::set_keepalive(peer.fd, config->tcp_keepalive);
   const bool is_shut_out = control_.guard_->shuts_out(peer);
   net::Stream stream = is_shut_out ? net::Stream::plain(peer.fd) : control_.guard_->accept(peer.fd);
   const cluster::LinkId id(control_.next_inbound_++ | cluster::LinkId::kInbound);
