@@ -78,6 +78,8 @@ class EffectSink {
   virtual void removing_all_keys() = 0;
   // Likewise for two databases that are about to change places, or one (`a` twice) that is about to be emptied.
   virtual void replacing_databases(Database a, Database b) = 0;
+  // Asks that the client waits for its reply until the workers have freed what was deleted. False: it cannot wait.
+  virtual bool reply_after_frees() { return false; }
   // EVAL, FCALL and their kin: runs the script here and writes its reply.
   virtual void run_script(Context& context, const ScriptCall& call) = 0;
   // The worker's interpreter of scripts.

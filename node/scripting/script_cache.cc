@@ -2,8 +2,14 @@
 #include "node/scripting/script_cache.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace guccho::scripting {
+namespace {
+
+constexpr size_t kFreedAtOnce = 1000;
+
+}  // namespace
 
 ScriptCache::Entry ScriptCache::find(std::string_view sha) const {
   std::string name(sha);
@@ -28,6 +34,7 @@ ScriptCache::Entry ScriptCache::add(std::string_view body, const ScriptHead& hea
     return it->second;
   }
   if (origin != Origin::kPrimary && !has_room_for_script(body.size())) return nullptr;
+  erase_flushed(2);
   const auto script = std::make_shared<Script>();
   script->sha = sha;
   script->body = body;
@@ -81,10 +88,24 @@ std::vector<std::string> ScriptCache::names() const {
 
 void ScriptCache::flush() {
   const std::lock_guard lock(mutex_);
-  scripts_.clear();
+  flushed_.push_back(std::exchange(scripts_, {}));
+  erase_flushed(kFreedAtOnce);
   evictable_.clear();
   bytes_ = evictable_bytes_ = 0;
   generation_.fetch_add(1, std::memory_order_acq_rel);
+}
+
+void ScriptCache::free_flushed() {
+  const std::lock_guard lock(mutex_);
+  erase_flushed(kFreedAtOnce);
+}
+
+void ScriptCache::erase_flushed(size_t most) {
+  for (; most > 0 && !flushed_.empty(); --most) {
+    auto& scripts = flushed_.back();
+    if (!scripts.empty()) scripts.erase(scripts.begin());
+    if (scripts.empty()) flushed_.pop_back();
+  }
 }
 
 size_t ScriptCache::size() const {

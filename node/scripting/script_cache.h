@@ -57,7 +57,9 @@ class ScriptCache {
   }
   uint64_t evictions() const { return evictions_.load(std::memory_order_acquire); }
   std::vector<std::string> names() const;
+  // Many scripts are freed later: some by each call of free_flushed(), and two for each new script.
   void flush();
+  void free_flushed();
   // Changes with each flush: what an interpreter compiled before is forgotten.
   uint64_t generation() const { return generation_.load(std::memory_order_acquire); }
   size_t size() const;
@@ -66,11 +68,13 @@ class ScriptCache {
  private:
   bool has_room_for_script(size_t bytes) const;
   void evict_for(size_t bytes);
+  void erase_flushed(size_t most);
   void remove_evictable(const Script& script);
 
   bool (*const has_room_)(uint64_t);
   mutable std::mutex mutex_;
   std::unordered_map<std::string, Entry> scripts_;
+  std::vector<std::unordered_map<std::string, Entry>> flushed_;
   size_t bytes_ = 0;
   std::vector<const Script*> evictable_;
   size_t evictable_bytes_ = 0;

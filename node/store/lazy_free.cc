@@ -12,12 +12,17 @@ namespace {
 
 // Smaller structures are freed on the spot: about 5 us.
 constexpr size_t kFreeNow = 64;
+constexpr size_t kFreeOfEarlier = 1024;
 constexpr size_t kFreeNowBytes = size_t{256} << 10;
 
 }  // namespace
 
 void Keyspace::release_structure(Slot slot, Structure* structure) {
   if (structure->elements() <= kFreeNow && structure->bytes() <= kFreeNowBytes) return structure->drain_all(alloc_);
+  // A pipeline that makes and deletes big values reuses their memory so, before the worker has a turn for it.
+  const size_t used = alloc_.used();
+  if (!detached_structures_.empty()) free_step(kFreeOfEarlier);
+  counters(slot).bytes.add(used - alloc_.used());  // the Charge takes it from this slot
   // The slot no longer has it, though the allocator still does.
   counters(slot).bytes.subtract(structure->bytes());
   detached_structures_.push_back(structure);

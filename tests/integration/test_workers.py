@@ -2,6 +2,7 @@
 
 import itertools
 import random
+import re
 import time
 import unittest
 from pathlib import Path
@@ -119,8 +120,8 @@ class SeveralWorkers(Case):
         used = int(self.node.info("memory")["used_memory"])
         for old, new in itertools.pairwise([*KEYS[::2], KEYS[1]]):
             replies = client.pipeline([("MULTI",), ("RENAME", old, new), ("INFO", "memory"), ("EXEC",)])
-            self.assertIn(b"lazyfree_pending_objects:0\r", replies[-1][1])
-            self.assertLess(int(self.node.info("memory")["used_memory"]), used * 1.05)
+            # After a copy, the old value would still wait to be freed.
+            self.assertLess(int(re.search(rb"used_memory:(\d+)", replies[-1][1])[1]), used * 1.05)
             self.assertEqual(client.call("ZREMRANGEBYRANK", new, 0, 999), 1000)
         self.assertEqual(client.pipeline([("MOVE", KEYS[1], 3), ("SELECT", 3), ("ZRANGE", KEYS[1], 0, 0), ("DEL", KEYS[1])]),
                          [1, "OK", [b"member:4000"], 1])

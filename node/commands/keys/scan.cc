@@ -202,15 +202,16 @@ std::optional<bool> flush_now(Context& c) {
 void flush(Context& c, std::span<store::Keyspace* const> keyspaces) {
   const auto now = flush_now(c);
   if (!now || refuse_script_on_a_part(c)) return;
-  constexpr size_t kFreeAtOnce = 1'000'000;
   if (keys_of(keyspaces) == c.host.data.key_count()) {
     c.effects.removing_all_keys();
   } else {
     c.effects.replacing_databases(c.caller.db, c.caller.db);
   }
+  constexpr size_t kFreeInCommand = 1024;
   for (store::Keyspace* k : keyspaces) {
     k->flush_all();
-    while (*now && k->free_step(kFreeAtOnce)) {
+    if (!*now || !k->free_step(kFreeInCommand) || c.effects.reply_after_frees()) continue;
+    while (k->free_step(SIZE_MAX)) {
     }
   }
   c.mark_dirty();

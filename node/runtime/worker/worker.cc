@@ -145,14 +145,14 @@ void Worker::end_absence() {
 // ---- a turn ----
 
 Millis Worker::sleep_time(bool parked) {
-  if (parked || mailbox_.has_input() || partitions_.has_active_waiters()) return Millis(0);
+  if (parked || mailbox_.has_input() || partitions_.has_active_waiters() || !connections_.closed().empty()) return Millis(0);
   const uint64_t now = nanos_now();
   Millis timeout = millis_until(next_periodic_, now);
   // The release of the partition ends the sleep of a keeper that watches it.
   if (!partitions_.is_upkeep_waiting()) timeout = std::min(timeout, time_until_upkeep(now));
   if (!connections_.scheduled().empty()) timeout = std::min(timeout, kFlushDelay);
   if (node_checks_.are_writes_throttled() || eviction_.has_waiters() || memory_gate_.has_waiters() ||
-      node_checks_.has_waiting_publishers() || node_.pauses.end_of_backup_hold() != passed_hold_) {
+      waiting_.awaits_frees() || node_checks_.has_waiting_publishers() || node_.pauses.end_of_backup_hold() != passed_hold_) {
     timeout = std::min(timeout, Millis(1));
   }
   if (router_->active()) timeout = std::min(timeout, Forwarder::kTick);
@@ -220,6 +220,7 @@ void Worker::turn(Millis longest_sleep) {
 void Worker::release_waiting_clients() {
   if (memory_gate_.needs_turn()) memory_upkeep_.turn();
   if (eviction_.has_waiters()) eviction_.release_waiters();
+  if (waiting_.awaits_frees()) waiting_.look_at_frees();
   if (node_checks_.look_at_bus()) release_paused();
   if (const UnixMillis end = node_.pauses.end_of_backup_hold(); end != passed_hold_ && end <= clock_.now) {
     passed_hold_ = end;
@@ -298,6 +299,7 @@ void Worker::periodic() {
   memory_upkeep_.look_after_clients(once_a_second);
   clients_.look_after(once_a_second);
   scripts_.count_memory();
+  if (index_ == 0) node_.scripts.free_flushed();
 }
 
 }  // namespace guccho::runtime

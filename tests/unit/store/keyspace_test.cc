@@ -397,8 +397,6 @@ TEST_F(OneKeyspace, AStepFreesNotMoreThanItMay) {
     });
     keyspace.set_string(key("{slot}" + std::to_string(i)), value(i));
   }
-  for (const char* name : {"list", "hash", "set", "zset", "stream"}) keyspace.erase(key(name));
-  EXPECT_EQ(keyspace.pending_frees(), 5u);
   keyspace.flush_all();
   size_t before = keyspace.used_bytes();
   int steps = 0;
@@ -410,6 +408,18 @@ TEST_F(OneKeyspace, AStepFreesNotMoreThanItMay) {
   EXPECT_GT(steps, 20);
   EXPECT_EQ(keyspace.used_bytes(), 0u);
   EXPECT_EQ(keyspace.pending_frees(), 0u);
+}
+
+TEST_F(OneKeyspace, ADeletionFreesTheBigValuesOfEarlierOnes) {
+  for (int i = 0; i < 5000; ++i) ListValue(keyspace, key("list"), keyspace.find(key("list"))).push(ListEnd::kTail, "element");
+  const Slot slot = key("list").slot;
+  const size_t bytes = keyspace.slot_bytes(slot);
+  for (int i = 0; i < 10; ++i) {
+    keyspace.copy_from(keyspace, key("list"), key("copy"));
+    keyspace.erase(key("copy"));
+    EXPECT_EQ(keyspace.pending_frees(), 1u);
+    EXPECT_EQ(keyspace.slot_bytes(slot), bytes);
+  }
 }
 
 // A step of compaction looks at as many objects as it may, and not at as many keys with all that they have.

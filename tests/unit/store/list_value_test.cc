@@ -254,7 +254,7 @@ TEST(ListValueTest, CopiesAndIsFreedInSteps) {
   EXPECT_EQ(keyspace.used_bytes(), keyspace.slot_bytes(key_ref("{a}1").slot));
   keyspace.erase(key_ref("{a}1"));
   keyspace.erase(key_ref("{a}2"));
-  EXPECT_EQ(keyspace.pending_frees(), 2u);
+  EXPECT_EQ(keyspace.pending_frees(), 1u);  // the second deletion has freed the first list
   int steps = 0;
   while (keyspace.free_step(10)) ++steps;
   EXPECT_GT(steps, 3);

@@ -37,7 +37,7 @@ class ConnectionTable {
     if (c.in_flush_list) std::erase(flush_list_, &c);
   }
   std::vector<Connection*>& scheduled() { return flush_list_; }
-  // The connections that were closed in this turn. Clients::reap() forgets them.
+  // The connections that are closed, until Clients::reap() forgets them.
   std::vector<uint64_t>& closed() { return closed_; }
   // A connection borrows it to read long requests.
   resp::Buffer& spare_input() { return spare_input_; }

@@ -28,6 +28,18 @@ void WaitingClients::release_for_lock(uint64_t client) {
   if (at_locks_.erase(client) != 0) release(client);
 }
 
+// Any worker may run the exclusive section, so the connection's own one is told by mail.
+void WaitingClients::release_after_frees(uint64_t client) {
+  worker_.post([this, client] { after_frees_.push_back(client); }, Mailbox::Order::kBesideScript);
+}
+
+void WaitingClients::look_at_frees() {
+  for (uint16_t index = 0; index < worker_.node().workers.size(); ++index) {
+    if (worker_.at_worker(index).databases().sum(&store::Keyspace::pending_frees) != 0) return;
+  }
+  for (const uint64_t id : std::exchange(after_frees_, {})) uses_.connections.release_later(id);
+}
+
 void WaitingClients::forward_later(uint64_t client_id, std::string request) {
   worker_.post([this, client_id, request = std::move(request)] {
     Connection* waiting = uses_.connections.find(client_id);

@@ -29,6 +29,11 @@ class WaitingClients {
   void hold_for_lock(Connection& c);
   void release_for_lock(uint64_t client);
 
+  // The connection stays held, with its reply, until no keyspace has anything left to free.
+  void release_after_frees(uint64_t client);
+  bool awaits_frees() const { return !after_frees_.empty(); }
+  void look_at_frees();
+
   // In the next turn, the command of this client of the router port goes to the node that serves it then.
   void forward_later(uint64_t client_id, std::string request);
 
@@ -44,6 +49,7 @@ class WaitingClients {
   const Uses uses_;
   std::vector<uint64_t> paused_;
   std::unordered_set<uint64_t> at_locks_;
+  std::vector<uint64_t> after_frees_;
   size_t deferred_ = 0;
 };
 

@@ -138,12 +138,17 @@ void Clients::end_session(const Connection& c) {
   });
 }
 
+// A connection with many subscriptions stays for further turns.
 void Clients::reap() {
+  std::vector<uint64_t> staying;
   for (const uint64_t id : uses_.connections.closed()) {
     const auto it = uses_.connections.all().find(id);
     if (it == uses_.connections.all().end()) continue;
+    if (it->second->subscriptions && !uses_.pubsub.leave_channels(*it->second)) {
+      staying.push_back(id);
+      continue;
+    }
     if (it->second->kind == commands::SessionKind::kMonitor) node_.channels.stop_monitor(*it->second);
-    if (it->second->subscriptions) uses_.pubsub.leave_channels(*it->second);
     if (it->second->tracking) uses_.tracker.leave(*it->second);
     leave_blocked(*it->second);
     if (it->second->numbering.session != 0) end_session(*it->second);
@@ -160,7 +165,7 @@ void Clients::reap() {
   }
   if (!uses_.connections.closed().empty())
     worker_.stats().connected_clients.set(uses_.connections.all().size() - internal_connections_);
-  uses_.connections.closed().clear();
+  uses_.connections.closed() = std::move(staying);
 }
 
 bool Clients::finish() {

@@ -271,9 +271,14 @@ void Dispatcher::run_exclusive(Connection& c, const CommandSpec& spec, std::span
     }
     if (const Refusal refusal = uses_.locator.recheck_route(spec, views, caller)) {
       refuse(connection, &spec, refusal);
-    } else if (!uses_.executor.execute(spec, views, Slot(), caller, &connection, connection.replies.target())) {
-      return connection.hold(Hold::kDeferred);
+      return uses_.connections.release_later(connection.id);
     }
+    RunningCommand& running = worker_.running();
+    running.may_await_frees = !commands::is_script_call(spec);
+    const bool is_answered = uses_.executor.execute(spec, views, Slot(), caller, &connection, connection.replies.target());
+    running.may_await_frees = false;
+    if (!is_answered) return connection.hold(Hold::kDeferred);
+    if (std::exchange(running.awaits_frees, false)) return uses_.waiting.release_after_frees(connection.id);
     uses_.connections.release_later(connection.id);
   };
   c.hold(Hold::kExclusive);

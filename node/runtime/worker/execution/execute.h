@@ -89,6 +89,7 @@ class Executor final : public commands::EffectSink {
   void key_changed(Slot slot, std::string_view key, uint32_t event_class, std::string_view event) override;
   void key_missed(Slot slot, std::string_view key) override;
   void removing_all_keys() override;
+  bool reply_after_frees() override { return worker_.running().awaits_frees = worker_.running().may_await_frees; }
   bool keeps_expired() const override;
   void block(const commands::Context& context, const commands::Block& block) override;
   uint64_t publish(const commands::Caller& caller, bool sharded, std::string_view channel,

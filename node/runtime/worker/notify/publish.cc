@@ -132,12 +132,16 @@ void PubSub::change(Connection& c, SubscriptionKind kind, std::string_view name,
   c.bus_tickets.change = node_.bus_outbox.push(std::move(topic), by);
 }
 
-// The connection is about to be forgotten.
-void PubSub::leave_channels(Connection& c) {
-  commands::Subscriptions had = std::exchange(*c.subscriptions, {});
-  for (const std::string& name : had.channels) unsubscribed(c, SubscriptionKind::kChannel, name);
-  for (const std::string& name : had.patterns) unsubscribed(c, SubscriptionKind::kPattern, name);
-  for (const std::string& name : had.shard_channels) unsubscribed(c, SubscriptionKind::kShard, name);
+bool PubSub::leave_channels(Connection& c) {
+  constexpr size_t kMostInTurn = 256;
+  size_t left = 0;
+  const auto leave = [&](auto& names, SubscriptionKind kind) {
+    for (; !names.empty() && left < kMostInTurn; ++left) unsubscribed(c, kind, names.extract(names.begin()).value());
+  };
+  leave(c.subscriptions->channels, SubscriptionKind::kChannel);
+  leave(c.subscriptions->patterns, SubscriptionKind::kPattern);
+  leave(c.subscriptions->shard_channels, SubscriptionKind::kShard);
+  return c.subscriptions->empty();
 }
 
 // Shard channels whose slot has left this shard: their subscribers are told, and subscribe where the slot is now.

@@ -28,7 +28,8 @@ class PubSub {
   // As in commands::MessagesHost.
   void subscribed(Connection& c, commands::SubscriptionKind kind, std::string_view name);
   void unsubscribed(Connection& c, commands::SubscriptionKind kind, std::string_view name);
-  void leave_channels(Connection& c);
+  // Ends some of the subscriptions of a closed connection. True once it has none.
+  bool leave_channels(Connection& c);
   // The routes have changed.
   void drop_foreign_shard_channels();
   void close_subscribers();
