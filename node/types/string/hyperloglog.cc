@@ -332,9 +332,7 @@ bool HyperLogLog::raise_all(std::string& bytes, const Registers& registers, size
     if (place->run.value < effect.value && !raise_in_run(bytes, *place, effect, max_sparse) && !make_dense(bytes))
       return false;
   }
-  Registers raised = registers;
-  byte_kernels().raise_to_packed(raised, std::string_view(bytes).substr(kHeader));
-  byte_kernels().pack(raised, std::span(bytes).subspan(kHeader));
+  byte_kernels().pack(registers, std::span(bytes).subspan(kHeader));
   return true;
 }
 

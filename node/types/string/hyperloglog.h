@@ -56,7 +56,7 @@ class HyperLogLog {
   // bytes (hll-sparse-max-bytes). False: the register is as high already. Nothing: the runs are damaged.
   [[nodiscard]] static std::optional<bool> raise(std::string& bytes, Effect effect, size_t max_sparse);
   // The same for all registers that `registers` has greater, with the bytes that one call after the other gives.
-  // False when the runs are damaged.
+  // `bytes` must have been merged into `registers`. False when the runs are damaged.
   [[nodiscard]] static bool raise_all(std::string& bytes, const Registers& registers, size_t max_sparse);
   // Makes a sparse one dense; false (and unchanged) when the runs are damaged.
   [[nodiscard]] static bool make_dense(std::string& bytes);

@@ -155,6 +155,7 @@ TEST(HyperLogLog, RaisingAllGivesTheBytesOfRaisingOneByOne) {
     }
     std::string each = all;
     for (size_t i = 0; i < span; ++i) raise_if_lower(each, {static_cast<uint16_t>(i), registers[i]});
+    ASSERT_TRUE(HyperLogLog::merge(registers, all));
     ASSERT_TRUE(HyperLogLog::raise_all(all, registers, kMaxSparse));
     EXPECT_TRUE(all == each) << round;
   }
