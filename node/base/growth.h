@@ -11,6 +11,8 @@ enum class Grant : uint8_t { kGo, kWait, kRefuse };
 
 // The calling thread takes about `bytes` more. An estimate will do: it only decides when to measure.
 void note_growth(size_t bytes);
+// The free memory that one allocator may keep resident: a 64th of the limit, between 4 MiB and `without_limit`.
+size_t most_kept_free(size_t without_limit);
 
 // Decides whether a buffer or a command of its thread may grow.
 class GrowthGuard {

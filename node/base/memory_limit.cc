@@ -123,6 +123,11 @@ void note_growth(size_t bytes) {
   if (estimate + promised_bytes.load() > memory_lines().rest) measure_memory();
 }
 
+size_t most_kept_free(size_t without_limit) {
+  constexpr size_t kLeast = size_t{4} << 20;
+  return memory_limit() == 0 ? without_limit : std::clamp<size_t>(memory_limit() / 64, kLeast, without_limit);
+}
+
 void set_growth_guard(GrowthGuard* guard) {
   growth_guard = guard;
 }

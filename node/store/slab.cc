@@ -98,7 +98,7 @@ void SlabAllocator::free_large(void* object, size_t size) {
 
 void SlabAllocator::free_block(void* object) {
   blocks_.free(object);
-  blocks_.release_free(kMostKept);
+  blocks_.release_free(most_kept_free(kMostKeptBlocks));
 }
 
 void* SlabAllocator::reallocate(void* object, size_t old_size, size_t new_size) {
@@ -254,7 +254,7 @@ SlabAllocator::Page* SlabAllocator::fresh_page() {
 }
 
 void SlabAllocator::give_back(Page* page) {
-  resident_free_.size < kMostKept / kPageSize ? resident_free_.push(page) : release(page);
+  resident_free_.size < most_kept_free(kMostKept) / kPageSize ? resident_free_.push(page) : release(page);
 }
 
 void SlabAllocator::release(Page* page) {
@@ -289,14 +289,19 @@ void SlabAllocator::release_free() {
 void SlabAllocator::release_some() {
   constexpr size_t kCallsOfPeriod = 10;
   constexpr size_t kPagesPerCall = 64;
+  constexpr size_t kBlockBytesPerCall = size_t{8} << 20;
   due_pages_ = std::min(due_pages_, idle_pages_ - std::min(idle_pages_, kSparePages));
   const size_t pages = std::min(due_pages_, kPagesPerCall);
   release_resident(pages);
   due_pages_ -= pages;
+  due_block_bytes_ = std::min(due_block_bytes_, idle_block_bytes_);
+  const size_t kept = blocks_.kept();
+  blocks_.release_free(kept - std::min({kept, due_block_bytes_, kBlockBytesPerCall}));
+  due_block_bytes_ -= std::min(due_block_bytes_, kept - blocks_.kept());
+  idle_block_bytes_ = std::min(idle_block_bytes_, blocks_.kept());
   if (++release_calls_ % kCallsOfPeriod != 0) return;
   due_pages_ = std::exchange(idle_pages_, resident_free_.size);
-  blocks_.release_free(blocks_.kept() - std::min(idle_block_bytes_, blocks_.kept()) / 2);
-  idle_block_bytes_ = blocks_.kept();
+  due_block_bytes_ = std::exchange(idle_block_bytes_, blocks_.kept());
 }
 
 void SlabAllocator::add_chunk() {

@@ -40,9 +40,10 @@ class SlabAllocator {
   static constexpr size_t kPageSize = size_t{16} << 10;
   // Pages are cut from chunks that are aligned to their size, so that an object's page is found by masking.
   static constexpr size_t kChunkSize = size_t{4} << 20;
-  // Free pages stay resident up to this much, for small and for larger objects each, until release_some() or
-  // release_free(). To give a page back and get it again costs more than to fill it.
+  // Free pages stay resident up to this much, for small and for larger objects, until release_some() or
+  // release_free(). To give a page back and get it again costs more than to fill it. A memory limit lowers both.
   static constexpr size_t kMostKept = size_t{32} << 20;
+  static constexpr size_t kMostKeptBlocks = size_t{256} << 20;
   // release_some() leaves so many pages of small objects.
   static constexpr size_t kSparePages = 64;
 
@@ -180,6 +181,7 @@ class SlabAllocator {
   size_t idle_pages_ = 0;
   size_t idle_block_bytes_ = 0;
   size_t due_pages_ = 0;
+  size_t due_block_bytes_ = 0;
   Chunk* newest_chunk_ = nullptr;
   size_t next_fresh_page_ = kPagesPerChunk;  // in the newest chunk
   std::vector<void*> filled_parts_;
