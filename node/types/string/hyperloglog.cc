@@ -137,20 +137,38 @@ class RunBytes {
   unsigned is_inside_ = 0;
 };
 
+struct Stretch {
+  size_t length;
+  size_t ends_inside;  // 1 if its last byte is the first of two
+};
+
+// Sums the runs of eight bytes, the first of which begins a run. Each flag is the lowest bit of a byte.
+Stretch sum_runs(uint64_t word) {
+  constexpr uint64_t kAll = 0x0101'0101'0101'0101;
+  constexpr uint64_t kEven = 0x0001'0001'0001'0001;
+  const uint64_t values = (word >> 7) & kAll;
+  const uint64_t openers = (word >> 6) & kAll & ~values;
+  // In a row of bytes that look like the first of two, every other one is. The carry of an addition marks the rows that
+  // begin at an odd place.
+  const uint64_t followers = openers << 8;
+  const uint64_t seconds = followers & (kEven ^ (((openers & ~kEven & ~followers) + (openers * 0xff)) << 8));
+  const uint64_t firsts = openers & ~seconds;
+  const uint64_t low = (word & ((seconds * 0xff) | (values * 0x03) | ((kAll ^ values ^ openers) * 0x3f))) + (kAll ^ seconds);
+  const uint64_t pairs = (low & (kEven * 0xff)) + ((low >> 8) & (kEven * 0xff));
+  return {.length = ((pairs * kEven) >> 48) + ((((word & (firsts * 0x3f)) * kAll) >> 56) << 8), .ends_inside = firsts >> 56};
+}
+
 // Moves `place` over whole stretches that end before the register. One of them stays ahead, so that the caller's walk
 // learns of the runs before its result.
 void skip_stretches(std::string_view bytes, size_t index, Place& place) {
-  constexpr size_t kStretch = 12;
-  for (size_t at = place.at, first = place.first; at + kStretch < bytes.size();) {
-    const size_t begin = at;
-    size_t length = 0;
-    RunBytes runs;
-#pragma GCC unroll 12
-    for (size_t i = 0; i < kStretch; ++i) length += runs.read(bytes[begin + i]).length;
-    at += kStretch + runs.is_inside();
-    length += static_cast<uint8_t>(bytes[begin + kStretch]) & -size_t{runs.is_inside()};
+  size_t inside = 0;  // 1 if the stretch's first byte was counted with the stretch before it
+  for (size_t at = place.at, first = place.first; at + sizeof(uint64_t) < bytes.size(); at += sizeof(uint64_t)) {
+    uint64_t word = 0;
+    std::memcpy(&word, &bytes[at], sizeof word);
+    const Stretch stretch = sum_runs(word & ~(inside * 0xff));
+    const size_t length = stretch.length - inside + (static_cast<uint8_t>(bytes[at + sizeof word]) * stretch.ends_inside);
     if (index < first + length) return;
-    place.at = begin;
+    place.at = at + std::exchange(inside, stretch.ends_inside);
     place.first = std::exchange(first, first + length);
   }
 }
@@ -306,17 +324,40 @@ void HyperLogLog::set_dense(std::span<char> bytes, Effect effect) {
   dense_set(bytes, effect.index, effect.value);
 }
 
-std::optional<bool> HyperLogLog::raise(std::string& bytes, Effect effect, size_t max_sparse) {
-  if (!dense(bytes)) {
-    const std::optional<Place> place = find_run(bytes, effect.index);
+namespace {
+
+// As raise(). `start` is kept between calls, and shortens the search for a later register.
+std::optional<bool> raise_from(std::string& bytes, HyperLogLog::Effect effect, size_t max_sparse, Place& start) {
+  if (!HyperLogLog::dense(bytes)) {
+    if (effect.index < start.first) start = kFirstPlace;
+    const std::optional<Place> place = find_run(bytes, effect.index, start);
     if (!place) return std::nullopt;
+    if (place->at == start.at) start = kFirstPlace;  // this run may be joined with the one before it
     if (place->run.value >= effect.value) return false;
     if (raise_in_run(bytes, *place, effect, max_sparse)) return true;
   }
-  if (!make_dense(bytes)) return std::nullopt;
+  if (!HyperLogLog::make_dense(bytes)) return std::nullopt;
   if (dense_get(bytes, effect.index) >= effect.value) return false;
   dense_set(bytes, effect.index, effect.value);
   return true;
+}
+
+}  // namespace
+
+std::optional<bool> HyperLogLog::raise(std::string& bytes, Effect effect, size_t max_sparse) {
+  Place start = kFirstPlace;
+  return raise_from(bytes, effect, max_sparse, start);
+}
+
+std::optional<size_t> HyperLogLog::add(std::string& bytes, std::span<const std::string_view> elements, size_t max_sparse) {
+  Place start = kFirstPlace;
+  size_t raised = 0;
+  for (const std::string_view element : elements) {
+    const std::optional<bool> rose = raise_from(bytes, effect_of(element), max_sparse, start);
+    if (!rose) return std::nullopt;
+    raised += *rose ? 1 : 0;
+  }
+  return raised;
 }
 
 bool HyperLogLog::raise_all(std::string& bytes, const Registers& registers, size_t max_sparse) {
@@ -325,12 +366,7 @@ bool HyperLogLog::raise_all(std::string& bytes, const Registers& registers, size
   for (size_t index = 0; !dense(bytes); ++index) {
     index += byte_kernels().count_leading(all.substr(index), 0);
     if (index == kRegisters) return true;
-    const std::optional<Place> place = find_run(bytes, index, start);
-    if (!place) return false;
-    if (place->at == start.at) start = kFirstPlace;  // this run may be joined with the one before it
-    const Effect effect{static_cast<uint16_t>(index), registers[index]};
-    if (place->run.value < effect.value && !raise_in_run(bytes, *place, effect, max_sparse) && !make_dense(bytes))
-      return false;
+    if (!raise_from(bytes, {static_cast<uint16_t>(index), registers[index]}, max_sparse, start).has_value()) return false;
   }
   byte_kernels().pack(registers, std::span(bytes).subspan(kHeader));
   return true;

@@ -55,6 +55,8 @@ class HyperLogLog {
   // Raises a register of a dense or sparse one, which may become dense: for a value above 32, or beyond `max_sparse`
   // bytes (hll-sparse-max-bytes). False: the register is as high already. Nothing: the runs are damaged.
   [[nodiscard]] static std::optional<bool> raise(std::string& bytes, Effect effect, size_t max_sparse);
+  // The same for the effect of each element in turn. Returns how many have raised a register.
+  [[nodiscard]] static std::optional<size_t> add(std::string& bytes, std::span<const std::string_view> elements, size_t max_sparse);
   // The same for all registers that `registers` has greater, with the bytes that one call after the other gives.
   // `bytes` must have been merged into `registers`. False when the runs are damaged.
   [[nodiscard]] static bool raise_all(std::string& bytes, const Registers& registers, size_t max_sparse);

@@ -142,6 +142,18 @@ TEST(HyperLogLog, DamagedRunsAreRefused) {
   EXPECT_GT(refused, 10'000);
 }
 
+TEST(HyperLogLog, AddingManyGivesTheBytesOfRaisingOneByOne) {
+  for (size_t count = 1; count < 2500 && !HasFailure(); count += 37) {
+    std::vector<std::string> names;
+    std::string each = HyperLogLog::empty();
+    for (size_t i = 0; i < count; ++i)
+      raise_if_lower(each, HyperLogLog::effect_of(names.emplace_back(std::to_string((count * 10'000) + i))));
+    std::string all = HyperLogLog::empty();
+    ASSERT_TRUE(HyperLogLog::add(all, std::vector<std::string_view>(names.begin(), names.end()), kMaxSparse));
+    EXPECT_TRUE(all == each) << count;
+  }
+}
+
 // Low values in neighbouring registers make runs join and split.
 TEST(HyperLogLog, RaisingAllGivesTheBytesOfRaisingOneByOne) {
   Rng rng(5);

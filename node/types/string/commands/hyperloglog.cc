@@ -53,13 +53,7 @@ size_t add_in_place(Context& c, StringValue& value, std::string_view bytes) {
 
 // PFADD to a copy, which may become dense. Nothing when the runs are damaged.
 std::optional<size_t> add_to(Context& c, std::string& bytes) {
-  size_t raised = 0;
-  for (const std::string_view element : c.args.subspan(2)) {
-    const std::optional<bool> rose = HyperLogLog::raise(bytes, HyperLogLog::effect_of(element), c.config.hll_sparse_max_bytes);
-    if (!rose) return std::nullopt;
-    raised += *rose ? 1 : 0;
-  }
-  return raised;
+  return HyperLogLog::add(bytes, c.args.subspan(2), c.config.hll_sparse_max_bytes);
 }
 
 void count_union(Context& c) {
