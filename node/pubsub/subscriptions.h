@@ -4,9 +4,9 @@
 #include <array>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 
 namespace guccho::pubsub {
 
@@ -33,7 +33,8 @@ class Subscriptions {
   void for_each(const std::function<void(const Topic&, int64_t count)>& visit) const;
 
  private:
-  using Counts = std::unordered_map<std::string, uint32_t>;
+  // A hash table would stop the control thread while it grows.
+  using Counts = std::map<std::string, uint32_t>;
 
   std::array<Counts, 3> by_kind_;
   size_t cost_ = 0;
