@@ -23,7 +23,10 @@ uint64_t little_endian(std::string_view bytes) {
 
 class OneRecord final : public RecordSink {
  public:
+  explicit OneRecord(const LoadPart& load_part) : load_part_(load_part) {}
+
   Status record(Record&& record) override {
+    if (!record.last) return load_part_(std::move(record));
     record_ = std::move(record);
     return {};
   }
@@ -32,6 +35,7 @@ class OneRecord final : public RecordSink {
   std::optional<Record>& get() { return record_; }
 
  private:
+  const LoadPart& load_part_;
   std::optional<Record> record_;
 };
 
@@ -69,9 +73,12 @@ bool is_dump(std::string_view payload, bool may_be_later) {
          little_endian(payload.substr(checked.size())) == crc64(0, checked);
 }
 
-Result<Record> restore(std::string_view payload, Duplicates duplicates) {
-  OneRecord sink;
-  Reader reader(sink);
+Result<Record> restore(std::string_view payload, Duplicates duplicates, const LoadPart& load_part) {
+  OneRecord sink(load_part);
+  // The other types are built faster from the whole value, or may be refused halfway for a feature.
+  const auto type = static_cast<ValueType>(payload.front());
+  const bool in_parts = load_part && (type == ValueType::kHash || type == ValueType::kSet);
+  Reader reader(sink, in_parts ? std::optional(Parts{.stream_bytes = payload.size()}) : std::nullopt);
   if (Status s =
           reader.read_value(payload.substr(0, payload.size() - kFooterBytes), static_cast<int>(version_of(payload)));
       !s) {

@@ -2,6 +2,7 @@
 // CRC-64/Jones of everything before as u64 little-endian.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -25,6 +26,8 @@ bool is_newer(std::string_view payload);
 // The value in a payload for which is_dump() holds, checked as untrusted input is, without a key and an expiry. What it
 // returns, load() takes. With kLeftToLoad, load() refuses a field or a member that comes twice, after it has erased the key.
 enum class Duplicates : bool { kRefused, kLeftToLoad };
-Result<Record> restore(std::string_view payload, Duplicates duplicates = Duplicates::kRefused);
+// With `load_part`, a big hash or set comes in parts, whose memory stays in the cache. The function gets all but the last.
+using LoadPart = std::function<Status(Record&&)>;
+Result<Record> restore(std::string_view payload, Duplicates duplicates = Duplicates::kRefused, const LoadPart& load_part = {});
 
 }  // namespace guccho::rdb

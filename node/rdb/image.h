@@ -49,6 +49,7 @@ struct Destination {
   const store::KeyRef& key;
   store::Entry* begun;  // by earlier parts; null: the key is absent
   bool last;            // no part follows
+  size_t elements = 0;  // see Record::elements
 };
 
 class Image {

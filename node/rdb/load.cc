@@ -19,7 +19,7 @@ Status load(store::Keyspace& keyspace, Slot slot, Record&& record) {
   Image* image = record.image();
   if (const auto feature = image != nullptr ? image->feature() : std::nullopt) keyspace.admit(*feature);
   if (record.first && image != nullptr) keyspace.erase(key);
-  const Result<Entry*> made = image != nullptr ? image->load({keyspace, key, begun, record.last})
+  const Result<Entry*> made = image != nullptr ? image->load({keyspace, key, begun, record.last, record.elements})
                                                : keyspace.set_string(key, std::get<std::string>(record.value));
   if (!made) {
     keyspace.erase(key);

@@ -53,6 +53,7 @@ Status Reader::read_value(std::string_view type_and_value, int version) {
   if (Status s = start_value(static_cast<uint8_t>(type_and_value.front())); !s) return s;
   buffer_.assign(1, '\0');  // the length of an empty key
   buffer_.append(type_and_value.substr(1));
+  has_whole_value_ = true;
   while (state_ != State::kOpcode) {
     const Result<bool> stepped = step();
     if (!stepped) return std::unexpected(stepped.error());
@@ -288,7 +289,9 @@ Status Reader::read_count(Input& in) {
            : type_->shape == Shape::kTriples    ? State::kTriple
                                                 : State::kString;
   // The count is not trusted: the bytes that have arrived bound it.
-  const size_t expected = in_parts_ ? 0 : std::min<uint64_t>(strings_left_, (buffer_.size() - taken_) / 4);
+  const size_t most_strings = (buffer_.size() - taken_) / 4;
+  if (has_whole_value_) elements_ = std::min<uint64_t>(count, most_strings);
+  const size_t expected = in_parts_ ? 0 : std::min<uint64_t>(strings_left_, most_strings);
   if (type_->shape == Shape::kPairs) {
     parts_.timed.reserve(expected / 2);
   } else if (state_ == State::kString) {

@@ -169,6 +169,8 @@ class Reader {
   Record record_;
   const TypeInfo* type_ = nullptr;
   uint64_t strings_left_ = 0;
+  bool has_whole_value_ = false;  // in buffer_
+  size_t elements_ = 0;           // for Record::elements
   ValueParts parts_;
   size_t part_bytes_ = 0;  // that parts_ takes in memory
   int64_t earliest_ = 0;

@@ -12,8 +12,11 @@ bool Reader::is_part_full(size_t bytes) const {
 
 Status Reader::deliver_part(Value&& value) {
   if (std::get<std::unique_ptr<Image>>(value)->empty()) return {};
-  return sink_.record(
-      {.key = record_.key, .value = std::move(value), .first = std::exchange(record_.first, false), .last = false});
+  return sink_.record({.key = record_.key,
+                       .value = std::move(value),
+                       .first = std::exchange(record_.first, false),
+                       .last = false,
+                       .elements = std::exchange(elements_, 0)});
 }
 
 Status Reader::begin_long_string(LongString string, size_t head_size) {

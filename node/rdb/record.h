@@ -25,6 +25,8 @@ struct Record {
   // be empty, and only the last one has the expiry, the idle time and the frequency.
   bool first = true;
   bool last = true;
+  // In the first part: about how many elements the whole value has. 0: that is not known.
+  size_t elements = 0;
 
   // Null for a whole string.
   Image* image() const { return value.index() == 0 ? nullptr : std::get<1>(value).get(); }

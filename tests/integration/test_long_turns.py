@@ -3,7 +3,8 @@
 import re
 
 from integration.lib.case import Case
-from integration.lib.resp import encode
+from integration.lib.payloads import of_version
+from integration.lib.resp import ReplyError, encode
 from integration.lib.wait import until
 
 FILL = "for number = 1, ARGV[1] do redis.call('SET', 'key:' .. number, 'value') end"
@@ -41,6 +42,22 @@ class InSteps(Case):
             client.call("EVAL", FILL, 0, 50_000)
             replies = client.pipeline([("MULTI",), ("FLUSHALL",), ("INFO", "memory"), ("EXEC",)])
             self.assertLess(used_memory(replies[-1][1]), empty + 100_000)
+
+    def test_a_big_payload_is_restored_whole_or_not_at_all(self):
+        members = [f"member:{number:06}" for number in range(6000)] + ["long" * 50_000]
+        with self.node().connect() as client:
+            client.call("SADD", "set", *members)
+            client.call("HSET", "hash", *(word for member in members for word in (member, member)))
+            for key, read in (("set", "SMEMBERS"), ("hash", "HVALS")):
+                payload = client.call("DUMP", key)
+                client.call("RESTORE", "copy", 100_000, payload)
+                self.assertEqual(sorted(client.call(read, "copy")), sorted(member.encode() for member in members))
+                self.assertGreater(client.call("TTL", "copy"), 0)
+                client.call("DEL", "copy")
+                for damaged in (payload[:-5], payload.replace(b"member:000001", b"member:000002")):
+                    with self.assertRaisesRegex(ReplyError, "Bad data format"):
+                        client.call("RESTORE", "copy", 0, of_version(damaged, 10))
+                    self.assertEqual(client.call("EXISTS", "copy"), 0)
 
     def test_the_many_subscriptions_of_a_closed_client_all_end(self):
         node, names = self.node(), [f"name:{number}" for number in range(2000)]

@@ -124,8 +124,17 @@ void restore(Context& c) {
   if (!rdb::is_dump(c.arg(3), c.caller.from_primary)) return c.reply.error("ERR DUMP payload version or checksum are wrong");
   if (has_memory_limit(c) && !check_room(c, bytes_to_restore(c.arg(3)))) return;
   const bool is_expired = expiry->when && already_expired(c, *expiry->when);
-  Result<rdb::Record> record = rdb::restore(c.arg(3), there || is_expired ? rdb::Duplicates::kRefused : rdb::Duplicates::kLeftToLoad);
-  if (!record) return c.reply.error("ERR Bad data format");
+  const auto load_part = [&](rdb::Record&& part) {
+    part.key = key.bytes;
+    return rdb::load(c.data(key), key.slot, std::move(part));
+  };
+  // An old value stays until the whole payload has been checked.
+  Result<rdb::Record> record =
+      there || is_expired ? rdb::restore(c.arg(3)) : rdb::restore(c.arg(3), rdb::Duplicates::kLeftToLoad, load_part);
+  if (!record) {
+    if (!there) c.data(key).erase(key);
+    return c.reply.error("ERR Bad data format");
+  }
 
   if (is_expired) {
     remove_old(c, key, there);

@@ -43,7 +43,7 @@ class HashFields final : public ListedImage<store::Type::kHash, TimedField> {
   }
   Result<store::Entry*> load(const Destination& to) override {
     store::HashValue hash(to.keyspace, to.key, to.begun);
-    if (to.last) hash.reserve(elements().size());
+    hash.reserve(to.last ? elements().size() : to.elements);
     for (const auto& [field, value, expiry] : elements()) {
       const bool timed = expiry != store::HashValue::kNoExpiry;
       const store::Ttl ttl = timed ? store::Ttl::at(UnixMillis(Millis(expiry))) : store::Ttl::clear();

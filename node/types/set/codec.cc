@@ -52,7 +52,7 @@ class SetMembers final : public ListedImage<store::Type::kSet, std::string> {
   bool has_duplicates() const override { return repeats_a_name(elements()); }
   Result<store::Entry*> load(const Destination& to) override {
     store::SetValue set(to.keyspace, to.key, to.begun);
-    if (to.last) set.reserve(elements().size());
+    set.reserve(to.last ? elements().size() : to.elements);
     for (const std::string& member : elements()) {
       if (!set.add(member)) return fail("a set with a member twice");
     }

@@ -9,6 +9,7 @@ from compat.differential.generator.units import Generator
 from integration.lib.case import Case
 from integration.lib.data import Writer
 from integration.lib.marks import slow
+from integration.lib.payloads import of_version
 from integration.lib.server import GUCCHO, REDIS
 
 COMMANDS = int(os.environ.get("GUCCHO_TEST_COMMANDS", "40000"))
@@ -26,16 +27,6 @@ NEWER = ["SET {n}s? ? IFEQ ?", "SET {n}s? ? IFEQ ? GET KEEPTTL", "SET {n}s? ? IF
          "XADD {n}x ACKED MAXLEN 1? 1-* f v", "XADD {n}x KEEPREF MAXLEN ~ 2? 1-* f v", "XTRIM {n}x MAXLEN ? DELREF",
          "XDELEX {n}x DELREF IDS 2 1-? 1-?", "XACKDEL {n}x g ACKED IDS 1 1-?",
          "SET {n}s? ?", "HSET {n}h? ? ? ? ?", "SADD {n}set? ? ?"]
-
-
-def of_version(payload, version):
-    """As a newer server would dump it."""
-    body, crc = payload[:-10] + version.to_bytes(2, "little"), 0
-    for byte in body:
-        crc ^= byte
-        for _ in range(8):
-            crc = crc >> 1 ^ (0x95AC9329AC4BC9B5 if crc & 1 else 0)
-    return body + crc.to_bytes(8, "little")
 
 
 def contents(server):
