@@ -477,6 +477,8 @@ class Keyspace {
 
   size_t freed_ = 0;
   std::deque<DetachedSlot> detached_slots_;
+  // A flush would spend most of its time on the page faults of so many DetachedSlots.
+  std::deque<TableCore::Packed> packed_slots_;
   std::vector<Structure*> detached_structures_;
   Relaxed<size_t> pending_;
   Relaxed<size_t> kept_for_snapshot_;

@@ -47,6 +47,7 @@ size_t Keyspace::discard(Entry* entry) {
 
 void Keyspace::free_later(SlotTable&& table) {
   pending_.add(table.size() + 1);
+  if (const auto packed = table.pack()) return packed_slots_.push_back(*packed);
   detached_slots_.push_back({std::move(table), 0});
 }
 
@@ -79,7 +80,11 @@ bool Keyspace::free_step(size_t budget) {
     ++freed_;
     spend(budget, 1);
   }
-  while (budget > 0 && !detached_slots_.empty()) {
+  while (budget > 0 && !(detached_slots_.empty() && packed_slots_.empty())) {
+    if (detached_slots_.empty()) {
+      detached_slots_.emplace_back().table.unpack(packed_slots_.back());
+      packed_slots_.pop_back();
+    }
     DetachedSlot& slot = detached_slots_.back();
     const size_t before = slot.table.size();
     const bool more =
@@ -91,7 +96,7 @@ bool Keyspace::free_step(size_t budget) {
     pending_.subtract(1);
   }
   if (alloc_.has_returned()) alloc_.take_returned(budget);
-  return !detached_structures_.empty() || !detached_slots_.empty() || alloc_.has_returned();
+  return !detached_structures_.empty() || !detached_slots_.empty() || !packed_slots_.empty() || alloc_.has_returned();
 }
 
 size_t Keyspace::pending_frees() const {

@@ -75,6 +75,19 @@ TableCore& TableCore::operator=(TableCore&& other) noexcept {
   return *this;
 }
 
+std::optional<TableCore::Packed> TableCore::pack() {
+  if (directory_ != &first_) return std::nullopt;
+  const Segment only = std::exchange(first_, Segment{});
+  size_ = structure_bytes_ = 0;
+  return Packed{.buckets = only.buckets, .bucket_count = only.bucket_count, .count = only.count};
+}
+
+void TableCore::unpack(const Packed& packed) {
+  first_ = {.buckets = packed.buckets, .count = packed.count, .bucket_count = packed.bucket_count};
+  size_ = packed.count;
+  structure_bytes_ = packed.buckets != nullptr ? SlabAllocator::footprint(packed.bucket_count * sizeof(Bucket)) : 0;
+}
+
 // Writes a segment to all its directory entries; `index` is the first.
 void TableCore::spread(size_t index, Segment s) {
   std::fill_n(directory_ + index, copies(s), s);

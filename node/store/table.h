@@ -41,6 +41,17 @@ class TableCore {
   TableCore(TableCore&& other) noexcept;
   TableCore& operator=(TableCore&& other) noexcept;
 
+  // A table of one segment, in a quarter of the memory and without its bound.
+  struct Packed {
+    Bucket* buckets;
+    uint32_t bucket_count;
+    uint32_t count;
+  };
+  // Leaves the table empty. Nothing: it has a directory, and stays as it is.
+  std::optional<Packed> pack();
+  // The table must be new.
+  void unpack(const Packed& packed);
+
   size_t size() const { return size_; }
   // Bytes taken by buckets and directory.
   size_t structure_bytes() const { return structure_bytes_; }
