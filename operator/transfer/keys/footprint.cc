@@ -4,9 +4,18 @@
 #include <algorithm>
 
 #include "node/rdb/load.h"
+#include "node/store/structure.h"
 #include "node/types/string/codec.h"
 
 namespace guccho::transfer {
+namespace {
+
+const store::TableCore* table_of(const store::Entry& entry) {
+  return entry.is_external() && entry.external().is_structure() ? entry.external().structure()->element_table()
+                                                                : nullptr;
+}
+
+}  // namespace
 
 // A table that has grown is about 80 % full.
 uint64_t table_footprint(uint64_t keys) {
@@ -31,12 +40,15 @@ Result<uint64_t> measure_footprint(rdb::Record&& record, const store::PackedLimi
   scratch.packed_limits() = packing;
   const std::string name = record.key;
   const store::KeyRef key(Slot(0), name);
-  // A part is loaded as a first part. Its members may share their hashes' top bits, and so would not fill the table
-  // that a whole value of as many members gets.
-  record.last = record.first && record.last;
-  record.first = true;
+  const bool is_part = !(record.first && record.last);
+  record.first = record.last = true;
   if (Status loaded = rdb::load(scratch, key.slot, std::move(record)); !loaded) return std::unexpected(loaded.error());
-  const uint64_t bytes = scratch.memory_usage(*scratch.find(key));
+  const store::Entry& entry = *scratch.find(key);
+  uint64_t bytes = scratch.memory_usage(entry);
+  // The members of a part may share their hashes' top bits. They then leave most of a table empty, unlike the whole
+  // value.
+  if (const store::TableCore* table = is_part ? table_of(entry) : nullptr)
+    bytes = bytes - table->structure_bytes() + table_footprint(table->size());
   scratch.erase(key);
   while (scratch.free_step(SIZE_MAX)) {
   }
