@@ -134,10 +134,10 @@ std::optional<SortOptions> parse_options(Context& c, bool may_store) {
 // One SORT under way.
 class Sorter {
  public:
-  Sorter(Context& c, const SortOptions& options) : c_(c), options_(options), room_(c) {}
+  Sorter(Context& c, const SortOptions& options) : c_(c), options_(options), room_(std::in_place, c) {}
 
   // Whether a step has replied that the node has no room. The sort ends then.
-  bool refused() const { return room_.refused(); }
+  bool refused() const { return room_->refused(); }
 
   void load(const Entry* entry);
   // False when an element is no number.
@@ -157,7 +157,7 @@ class Sorter {
 
   Context& c_;
   const SortOptions& options_;
-  RoomMeter room_;
+  std::optional<RoomMeter> room_;
   std::vector<Item> items_;
   bool is_limited_ = false;  // the items are what LIMIT leaves
   std::vector<Ranked> sorted_;  // what LIMIT leaves after a sort
@@ -166,14 +166,14 @@ class Sorter {
 
 bool Sorter::reserve(size_t items) {
   // Sorting takes half as much again.
-  if (!room_.add(items * (sizeof(Item) + sizeof(Item) / 2))) return false;
+  if (!room_->add(items * (sizeof(Item) + sizeof(Item) / 2))) return false;
   items_.reserve(items);
   return true;
 }
 
 // Each element may name the same large value.
 bool Sorter::copy(std::string_view text, std::string& out) {
-  if (!room_.add(kReplyCopies * text.size())) return false;
+  if (!room_->add(kReplyCopies * text.size())) return false;
   out = text;
   return true;
 }
@@ -305,6 +305,8 @@ bool Sorter::sort() {
   }
   if (!numbers) return false;
   keep_in_order(limited(items_.size()));
+  // The memory of the sort is resident now, so the result asks only for its own.
+  room_.emplace(c_);
   return true;
 }
 
@@ -346,7 +348,7 @@ void Sorter::reply() {
   if (options_.get.empty()) {
     c_.reply.array(items.size());
     for (const std::string_view item : items) {
-      if (!room_.add(kReplyCopies * (item.size() + kReplyOverhead))) return;
+      if (!room_->add(kReplyCopies * (item.size() + kReplyOverhead))) return;
       c_.reply.bulk(item);
     }
     return;
@@ -356,7 +358,7 @@ void Sorter::reply() {
   for (const std::string_view item : items) {
     for (const std::string_view pattern : options_.get) {
       const bool found = look_up(pattern, item, value);
-      if (!room_.add(kReplyCopies * kReplyOverhead)) return;
+      if (!room_->add(kReplyCopies * kReplyOverhead)) return;
       found ? c_.reply.bulk(value) : c_.reply.null();
     }
   }
@@ -366,7 +368,7 @@ void Sorter::reply() {
 void Sorter::store(const KeyRef& key) {
   std::vector<std::string> texts;
   for (const std::string_view item : output()) {
-    if (!room_.add(std::max<size_t>(options_.get.size(), 1) * sizeof(std::string))) return;
+    if (!room_->add(std::max<size_t>(options_.get.size(), 1) * sizeof(std::string))) return;
     if (options_.get.empty() && !copy(item, texts.emplace_back())) return;
     for (const std::string_view pattern : options_.get) {
       if (!look_up(pattern, item, texts.emplace_back())) texts.back().clear();
