@@ -17,6 +17,7 @@ from .shapes import SHAPES, Command, Operation, Shape, filling, parse
 DEPTH = 32
 PASS_SECONDS = 0.02  # of wall time for the slowest server, with the preparation
 MOST_OPERATIONS = 4000
+MOST_TRIES = 20
 SIZES = ("small", "large")
 CONTAINERS = {"OBJECT", "MEMORY", "XGROUP", "XINFO", "JSON.DEBUG"}
 FILLING_DEPTH = 500
@@ -41,9 +42,13 @@ class Pass:
 
     def run(self, contestant: Contestant) -> float:
         """Returns the microseconds of one operation."""
-        micros = self.run_without_restoring(contestant)
-        contestant.play(self.restoring)
-        return micros
+        # The CPU clocks of a virtual machine stand still while the kernel subtracts time that the host has taken.
+        for _ in range(MOST_TRIES):
+            micros = self.run_without_restoring(contestant)
+            contestant.play(self.restoring)
+            if micros > 0:
+                return micros
+        raise SystemExit(f"The CPU clock of {contestant.label} does not advance.")
 
     def run_without_restoring(self, contestant: Contestant) -> float:
         contestant.play(self.before)
