@@ -10,7 +10,7 @@ from integration.lib.case import Case
 from integration.lib.data import Writer
 from integration.lib.marks import slow
 from integration.lib.payloads import of_version
-from integration.lib.server import GUCCHO, REDIS
+from integration.lib.server import GUCCHO, REDIS, Kind
 
 COMMANDS = int(os.environ.get("GUCCHO_TEST_COMMANDS", "40000"))
 # The writes that Redis 7.0 does not know, which the generator leaves out, and what they work on. "?" is a small number.
@@ -29,6 +29,10 @@ NEWER = ["SET {n}s? ? IFEQ ?", "SET {n}s? ? IFEQ ? GET KEEPTTL", "SET {n}s? ? IF
          "SET {n}s? ?", "HSET {n}h? ? ? ? ?", "SADD {n}set? ? ?"]
 
 
+def with_workers(count):
+    return Kind(GUCCHO.name, GUCCHO.executable, {**GUCCHO.directives, "io-threads": count})
+
+
 def contents(server):
     held = Writer.held_by(server, read_counts=False)
     with server.connect() as connection:
@@ -45,7 +49,9 @@ def contents(server):
 @slow
 class Replicas(Case):
     def test_they_hold_the_same_data(self):
-        cluster = self.cluster(1, 2, kinds=[GUCCHO, REDIS, GUCCHO], cluster_node_timeout=15000, **campaign.SETTINGS)
+        # The partitions of the two nodes have different slots.
+        cluster = self.cluster(1, 2, kinds=[with_workers(4), REDIS, with_workers(3)], cluster_node_timeout=15000,
+                               **campaign.SETTINGS)
         primary, old, ours = cluster.servers
         values, functions = servers.payloads(primary)
         values.append(b"\x14\x0d\x0d\0\0\0\x02\0\x81a\x02\x81b\x02\xff" + bytes(10))  # a set as Redis 7.2 packs it
