@@ -131,7 +131,7 @@ class StreamGroup {
   // True when it was there.
   bool acknowledge(const StreamId& id, SlabAllocator& alloc);
 
-  // Whoever changes a PendingEntry that assign() has not just returned calls this first.
+  // Call this before a change of a PendingEntry that assign() has not just returned.
   void before_change(const StreamId& id) const;
   // A snapshot's walk through this group; null: none.
   GroupParts* walk() const { return walk_; }

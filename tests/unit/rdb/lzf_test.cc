@@ -30,7 +30,7 @@ std::string random_text(Rng& random, size_t size) {
   return text;
 }
 
-// liblzf does not clear its table, which lies on the stack. What an earlier call left there could change its choices.
+// liblzf does not clear its table, which lies on the stack. The entries of an earlier call could change its choices.
 [[gnu::noinline]] void clear_stack() {
   std::array<char, size_t{1} << 20> stack;  // NOLINT(cppcoreguidelines-pro-type-member-init): it is cleared below
   explicit_bzero(stack.data(), stack.size());

@@ -44,19 +44,15 @@ class Pass:
         """Returns the microseconds of one operation."""
         # The CPU clocks of a virtual machine stand still while the kernel subtracts time that the host has taken.
         for _ in range(MOST_TRIES):
-            micros = self.run_without_restoring(contestant)
+            contestant.play(self.before)
+            start = contestant.cpu_seconds()
+            contestant.play(self.timed)
+            spent = contestant.cpu_seconds() - start
+            contestant.play(self.after)
             contestant.play(self.restoring)
-            if micros > 0:
-                return micros
+            if spent > 0:
+                return spent / self.count * 1e6
         raise SystemExit(f"The CPU clock of {contestant.label} does not advance.")
-
-    def run_without_restoring(self, contestant: Contestant) -> float:
-        contestant.play(self.before)
-        start = contestant.cpu_seconds()
-        contestant.play(self.timed)
-        spent = contestant.cpu_seconds() - start
-        contestant.play(self.after)
-        return spent / self.count * 1e6
 
 
 @dataclass
@@ -100,7 +96,8 @@ def measure(row: Row, contestants: list[Contestant], generator: random.Random, r
         for contestant in list(contestants):
             start = time.monotonic()
             try:
-                trial.run_without_restoring(contestant)
+                for pipelines in (trial.before, trial.timed, trial.after):
+                    contestant.play(pipelines)
             except Refused:
                 if contestant is contestants[0]:
                     raise
