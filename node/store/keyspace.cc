@@ -106,17 +106,25 @@ void Keyspace::count_key(Slot slot, size_t delta) {
   const bool was_empty = keys.get() == 0;
   keys.add(delta);
   if (was_empty != (keys.get() == 0)) {
-    Relaxed<uint8_t>& bits = non_empty_[slot.value / 8];
-    bits.set(static_cast<uint8_t>(bits.get() ^ (1U << (slot.value % 8))));
+    Relaxed<uint64_t>& bits = non_empty_[slot.value / 64];
+    bits.set(bits.get() ^ (uint64_t{1} << (slot.value % 64)));
   }
   total_.keys.add(delta);
   key_sums_.add(index_of(slot), delta);
 }
 
 SlotSet Keyspace::non_empty_slots() const {
-  std::array<uint8_t, SlotSet::kBytes> bytes{};
-  std::ranges::transform(non_empty_, bytes.begin(), [](const Relaxed<uint8_t>& bits) { return bits.get(); });
-  return SlotSet::from_bytes(bytes);
+  std::array<uint64_t, kSlotCount / 64> words{};
+  std::ranges::transform(non_empty_, words.begin(), &Relaxed<uint64_t>::get);
+  return SlotSet::from_bytes(std::bit_cast<std::array<uint8_t, SlotSet::kBytes>>(words));
+}
+
+size_t Keyspace::next_slot_with_keys(size_t first, size_t end) const {
+  for (; first < end; first = (first | 63) + 1) {
+    if (const uint64_t bits = non_empty_[first / 64].get() >> (first % 64); bits != 0)
+      return first + static_cast<size_t>(std::countr_zero(bits));
+  }
+  return first;
 }
 
 void Keyspace::count_expiry(Slot slot, size_t delta) {

@@ -290,8 +290,8 @@ class Keyspace {
   size_t slot_expires(Slot slot) const { return counters(slot).expires.get(); }
   size_t slot_bytes(Slot slot) const { return counters(slot).bytes.get(); }
   SlotSet non_empty_slots() const;
-  // Whether one of the eight slots from `first`, a multiple of 8, on has keys.
-  bool has_keys_in_eight_slots(Slot first) const { return non_empty_[first.value / 8].get() != 0; }
+  // The first slot with keys from `first` on, or kSlotCount. The search may give up at `end`, and then returns no less.
+  size_t next_slot_with_keys(size_t first, size_t end) const;
   size_t keys() const { return total_.keys.get(); }
   size_t keys_with_expiry() const { return total_.expires.get(); }
   // Hashes with fields that expire.
@@ -473,7 +473,7 @@ class Keyspace {
   size_t table_bytes_ = 0;
   Relaxed<int64_t> average_ttl_;
 
-  std::array<Relaxed<uint8_t>, SlotSet::kBytes> non_empty_;  // as for SlotSet::from_bytes()
+  std::array<Relaxed<uint64_t>, kSlotCount / 64> non_empty_;  // a bit for each slot
 
   size_t freed_ = 0;
   std::deque<DetachedSlot> detached_slots_;

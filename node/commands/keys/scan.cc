@@ -103,20 +103,19 @@ ScanCursor walk(Context& c, ScanCursor cursor, size_t count, Takes takes, const 
     ++visited;
     visit(entry);
   };
-  constexpr bool kSkipsGroups = std::is_same_v<Takes, AnySlot>;
-  const auto keyspaces = kSkipsGroups ? c.host.data.keyspaces(c.caller.db) : std::vector<store::Keyspace*>();
-  const auto has_keys = [&cursor](const store::Keyspace* each) { return each->has_keys_in_eight_slots(cursor.slot); };
+  constexpr bool kSkipsEmpty = std::is_same_v<Takes, AnySlot>;
+  const auto keyspaces = kSkipsEmpty ? c.host.data.keyspaces(c.caller.db) : std::vector<store::Keyspace*>();
   for (; cursor.slot.value < kSlotCount; ++cursor.slot.value, cursor.position = 0) {
-    if (kSkipsGroups && cursor.slot.value % 8 == 0 && std::ranges::none_of(keyspaces, has_keys)) {
-      cursor.slot.value += 7;
-      continue;
-    }
+    size_t next = kSkipsEmpty ? kSlotCount : cursor.slot.value;
+    for (const store::Keyspace* each : keyspaces) next = std::min(next, each->next_slot_with_keys(cursor.slot.value, next));
+    if (next == kSlotCount) break;
+    if (next != cursor.slot.value) cursor = {Slot(static_cast<uint16_t>(next)), 0};
     if (!takes(cursor.slot)) return cursor;
-    if (c.host.data.keys_in_slot(cursor.slot, c.caller.db) == 0) continue;
+    if (!kSkipsEmpty && c.host.data.keys_in_slot(cursor.slot, c.caller.db) == 0) continue;
     if (visited >= count) return cursor;
     store::Keyspace& data = c.host.data.keyspace_of(cursor.slot, c.caller.db);
-    if (const auto next = data.scan_slot(cursor.slot, cursor.position, count - visited, counting)) {
-      return {cursor.slot, *next};
+    if (const auto position = data.scan_slot(cursor.slot, cursor.position, count - visited, counting)) {
+      return {cursor.slot, *position};
     }
   }
   return {};
