@@ -209,6 +209,66 @@ void count_values(std::span<const uint8_t> registers, std::span<uint32_t, 64> co
   }
 }
 
+// ---- integer sets ----
+
+template <class T>
+class Integers {
+ public:
+  explicit Integers(std::string_view bytes) : bytes_(bytes.data()), count_(bytes.size() / sizeof(T)) {}
+
+  bool ascend() const {
+    size_t index = 0;
+    for (; index + kInVector < count_; index += kInVector) {
+      if (!hn::AllTrue(kTag, hn::Lt(vector_at(index), vector_at(index + 1)))) return false;
+    }
+    for (; index + 1 < count_; ++index) {
+      if (at(index) >= at(index + 1)) return false;
+    }
+    return true;
+  }
+
+  // A binary search without branches finds the two vectors that hold the answer.
+  size_t count_below(int64_t value) const {
+    if (count_ == 0 || value <= at(0)) return 0;
+    if (value > at(count_ - 1)) return count_;
+    size_t first = 0;
+    if (count_ < 2 * kInVector) {
+      for (size_t index = 0; index < count_; ++index) first += at(index) < value ? 1 : 0;
+      return first;
+    }
+    for (size_t left = count_; left > 2 * kInVector; left -= left / 2)
+      first += (left / 2) & -size_t{at(first + (left / 2) - 1) < value};
+    first = std::min(first, count_ - (2 * kInVector));
+    const auto bound = hn::Set(kTag, static_cast<T>(value));
+    return first + hn::CountTrue(kTag, hn::Lt(vector_at(first), bound)) +
+           hn::CountTrue(kTag, hn::Lt(vector_at(first + kInVector), bound));
+  }
+
+ private:
+  static constexpr hn::Repartition<T, decltype(kBytes)> kTag{};
+  static constexpr size_t kInVector = kLanes / sizeof(T);
+
+  int64_t at(size_t index) const {
+    T value = 0;
+    std::memcpy(&value, bytes_ + (index * sizeof(T)), sizeof(T));
+    return value;
+  }
+  auto vector_at(size_t index) const { return hn::BitCast(kTag, load(bytes_ + (index * sizeof(T)))); }
+
+  const char* bytes_;
+  size_t count_;
+};
+
+bool ascends(std::string_view integers, size_t width) {
+  if (width == 2) return Integers<int16_t>(integers).ascend();
+  return width == 4 ? Integers<int32_t>(integers).ascend() : Integers<int64_t>(integers).ascend();
+}
+
+size_t count_below(std::string_view integers, size_t width, int64_t value) {
+  if (width == 2) return Integers<int16_t>(integers).count_below(value);
+  return width == 4 ? Integers<int32_t>(integers).count_below(value) : Integers<int64_t>(integers).count_below(value);
+}
+
 // ---- checksums ----
 
 // x^n modulo the polynomial, with the bits in its order.
@@ -254,6 +314,8 @@ ByteKernels kernels_of_target() {
           .raise_to_packed = raise_to_packed,
           .pack = pack,
           .count_values = count_values,
+          .ascends = ascends,
+          .count_below = count_below,
           .fold_for_crc64 = can_fold ? fold_for_crc64 : nullptr};
 }
 

@@ -1,5 +1,5 @@
-// The loops over long strings: bitmaps, HyperLogLogs, searches and checksums. Each is compiled for several instruction
-// sets.
+// The loops over long strings: bitmaps, HyperLogLogs, integer sets, searches and checksums. Each is compiled for
+// several instruction sets.
 #pragma once
 
 #include <array>
@@ -34,6 +34,10 @@ struct ByteKernels {
   void (*pack)(std::span<const uint8_t> registers, std::span<char> packed);
   // Adds how often each value occurs. The registers are below 64, and a multiple of 512.
   void (*count_values)(std::span<const uint8_t> registers, std::span<uint32_t, 64> counts);
+  // `integers` are signed and little-endian, of `width` bytes each: 2, 4 or 8.
+  bool (*ascends)(std::string_view integers, size_t width);
+  // How many of such integers are less than `value`. They must ascend.
+  size_t (*count_below)(std::string_view integers, size_t width, int64_t value);
   // `bytes` are one or more whole blocks. Returns a block whose crc64() from 0 is their crc64() from `crc`. Null where
   // the processor has no carry-less multiplication.
   CrcBlock (*fold_for_crc64)(uint64_t crc, std::string_view bytes);

@@ -2,7 +2,10 @@
 #include "node/types/set/intset.h"
 
 #include <algorithm>
+#include <array>
 #include <cstring>
+
+#include "node/base/byte_kernels.h"
 
 namespace guccho::store {
 
@@ -20,15 +23,6 @@ int64_t value_at(const char* values, size_t index) {
   return value;
 }
 
-// No branch of the search depends on the data, since half of such branches would be mispredicted.
-template <class T>
-size_t count_below(const char* values, size_t count, int64_t value) {
-  if (count == 0 || value_at<T>(values, count - 1) < value) return count;  // ascending insertion is common
-  size_t first = 0;
-  for (; count > 1; count -= count / 2) first += (count / 2) & -size_t{value_at<T>(values, first + count / 2 - 1) < value};
-  return first;
-}
-
 }  // namespace
 
 int64_t Intset::load(size_t index, size_t width) const {
@@ -41,15 +35,22 @@ bool Intset::valid(std::string_view block) {
   const Intset set(block);
   const size_t width = set.width();
   if ((width != 2 && width != 4 && width != 8) || block.size() - kHeaderSize != set.count() * width) return false;
-  for (size_t i = 1; i < set.count(); ++i) {
-    if (set.at(i - 1) >= set.at(i)) return false;
-  }
-  return true;
+  return byte_kernels().ascends(block.substr(kHeaderSize), width);
+}
+
+std::string Intset::pack(std::span<const int64_t> values) {
+  const size_t width = std::max(width_of(values.front()), width_of(values.back()));
+  const std::array header = {static_cast<uint32_t>(width), static_cast<uint32_t>(values.size())};
+  // Each value is written whole, and the next one overwrites its upper bytes.
+  std::string block(kHeaderSize + (values.size() * width) + sizeof(int64_t), '\0');
+  std::memcpy(block.data(), header.data(), kHeaderSize);
+  for (size_t i = 0; i < values.size(); ++i) std::memcpy(&block[kHeaderSize + (i * width)], &values[i], sizeof(int64_t));
+  block.resize(block.size() - sizeof(int64_t));
+  return block;
 }
 
 size_t Intset::lower_bound(int64_t value) const {
-  const auto search = width() == 2 ? count_below<int16_t> : width() == 4 ? count_below<int32_t> : count_below<int64_t>;
-  return search(block_.data() + kHeaderSize, count(), value);
+  return byte_kernels().count_below(block_.substr(kHeaderSize), width(), value);
 }
 
 IntsetBlock IntsetBlock::make(SlabAllocator& alloc) {

@@ -6,6 +6,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
+#include <span>
+#include <string>
 #include <string_view>
 
 #include "node/store/entry.h"
@@ -22,6 +24,9 @@ class Intset {
 
   // Whether untrusted bytes are a well-formed block: also that the integers ascend.
   static bool valid(std::string_view block);
+
+  // The block of one or more ascending values.
+  static std::string pack(std::span<const int64_t> values);
 
   size_t count() const { return load32(4); }
   int64_t at(size_t index) const { return load(index, width()); }

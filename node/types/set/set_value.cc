@@ -77,40 +77,44 @@ size_t SetView::size() const {
   return table().elements();
 }
 
-bool SetView::contains(std::string_view member) const {
+bool SetView::contains(const ListpackElement& member) const {
   if (entry_ == nullptr) return false;
-  switch (repr_of(*entry_)) {
-    case Repr::kIntegers: {
-      const auto value = parse_integer(member);
-      return value && Intset(block_of(*entry_)).contains(*value);
-    }
-    case Repr::kSmallTable:
-    case Repr::kPacked:
-      return Listpack(block_of(*entry_)).find(member) != Listpack::kEnd;
-    case Repr::kTable:
-      break;
+  if (repr_of(*entry_) == Repr::kIntegers) {
+    const std::optional<int64_t> value = member.integer ? member.integer : parse_integer(member.bytes);
+    return value && Intset(block_of(*entry_)).contains(*value);
   }
-  return table().contains(member);
+  IntText scratch;
+  const std::string_view text = member.text(scratch);
+  return is_table() ? table().contains(text) : Listpack(block_of(*entry_)).find(text) != Listpack::kEnd;
 }
 
-void SetView::for_each_while(const std::function<bool(std::string_view)>& visit) const {
+template <class VisitElement>
+void SetView::walk(const VisitElement& visit) const {
   if (entry_ == nullptr) return;
-  IntText scratch;
   if (repr_of(*entry_) == Repr::kIntegers) {
     const Intset set(block_of(*entry_));
     for (size_t i = 0; i < set.count(); ++i) {
-      if (!visit(print_integer(set.at(i), scratch))) return;
+      if (!visit(ListpackElement{.integer = set.at(i), .bytes = {}})) return;
     }
   } else if (!is_table()) {
     const Listpack pack(block_of(*entry_));
     for (size_t at = pack.first(); at != Listpack::kEnd; at = pack.next(at)) {
-      if (!visit(pack.get(at).text(scratch))) return;
+      if (!visit(pack.get(at))) return;
     }
   } else {
     table().table().for_each_batch([&](std::span<void* const> items) {
-      return std::ranges::all_of(items, [&](const void* item) { return visit(SetTable::text(item)); });
+      return std::ranges::all_of(items, [&](const void* item) { return visit(ListpackElement{.integer = {}, .bytes = SetTable::text(item)}); });
     });
   }
+}
+
+void SetView::for_each_element(const std::function<bool(const ListpackElement&)>& visit) const {
+  walk(visit);
+}
+
+void SetView::for_each_while(const std::function<bool(std::string_view)>& visit) const {
+  IntText scratch;
+  walk([&](const ListpackElement& member) { return visit(member.text(scratch)); });
 }
 
 void SetView::for_each(const Visit& visit) const {

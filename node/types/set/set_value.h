@@ -9,6 +9,7 @@
 
 #include "node/base/random.h"
 #include "node/store/keyspace.h"
+#include "node/store/listpack_element.h"
 
 namespace guccho::store {
 
@@ -24,12 +25,15 @@ class SetView {
 
   size_t size() const;
   // Linear in a packed set, logarithmic among integers, constant in a table.
-  bool contains(std::string_view member) const;
+  bool contains(std::string_view member) const { return contains(ListpackElement{.integer = {}, .bytes = member}); }
+  bool contains(const ListpackElement& member) const;
   // Each member once: integers ascending, in insertion order while packed, in any order after. `visit` must not change
   // the set.
   void for_each(const Visit& visit) const;
   // As for_each, until `visit` answers false.
   void for_each_while(const std::function<bool(std::string_view member)>& visit) const;
+  // The same, without printing the integers of a packed set or a set of integers.
+  void for_each_element(const std::function<bool(const ListpackElement& member)>& visit) const;
   // SSCAN: as HashValue::scan.
   uint64_t scan(uint64_t cursor, size_t count, const Visit& visit) const;
   // Visits one member, chosen evenly. Linear in a packed set, else constant time; nothing when empty.
@@ -41,6 +45,8 @@ class SetView {
 
  private:
   const SetTable& table() const;
+  template <class VisitElement>
+  void walk(const VisitElement& visit) const;
   const Entry* entry_;
 };
 

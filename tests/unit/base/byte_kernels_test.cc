@@ -5,7 +5,9 @@
 
 #include <algorithm>
 #include <bit>
+#include <cstring>
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -38,6 +40,30 @@ class ByteKernelsTest : public ::testing::Test {
   Rng random_{1};
   std::vector<std::vector<char>> blocks_;
 };
+
+TEST_F(ByteKernelsTest, AscendingIntegers) {
+  for_each_case([&](const ByteKernels& kernels, size_t size) {
+    const size_t width = size_t{2} << (size % 3);
+    const auto shift = static_cast<int>(64 - (8 * width));
+    std::set<int64_t> distinct;
+    while (distinct.size() < size / 3) distinct.insert(static_cast<int64_t>(random_.next()) >> shift);
+    const std::vector<int64_t> values(distinct.begin(), distinct.end());
+    const std::span<char> bytes = random_bytes(values.size() * width);
+    for (size_t i = 0; i < values.size(); ++i) std::memcpy(&bytes[i * width], &values[i], width);
+    ASSERT_TRUE(kernels.ascends(text(bytes), width));
+    std::vector<int64_t> sought = {INT64_MIN, INT64_MAX, 0};
+    for (const int64_t value : values) sought.insert(sought.end(), {value - 1, value, value + 1});
+    for (const int64_t value : sought) {
+      const auto expected = std::ranges::count_if(values, [value](int64_t each) { return each < value; });
+      ASSERT_EQ(kernels.count_below(text(bytes), width, value), static_cast<size_t>(expected)) << value;
+    }
+    for (size_t i = 1; i < values.size(); ++i) {
+      std::memcpy(&bytes[i * width], &values[i - 1], width);
+      ASSERT_FALSE(kernels.ascends(text(bytes), width)) << i;
+      std::memcpy(&bytes[i * width], &values[i], width);
+    }
+  });
+}
 
 TEST_F(ByteKernelsTest, CountOnes) {
   for_each_case([&](const ByteKernels& kernels, size_t size) {

@@ -3,6 +3,7 @@
 #include <functional>
 #include <string>
 #include <unordered_set>
+#include <utility>
 #include <vector>
 
 #include "node/commands/ranges.h"
@@ -11,6 +12,7 @@
 #include "node/store/name_hash.h"
 #include "node/types/set/commands/handlers.h"
 #include "node/types/set/commands/set_support.h"
+#include "node/types/set/intset.h"
 
 namespace guccho::commands {
 namespace {
@@ -22,8 +24,9 @@ using store::SetView;
 
 using Names = std::span<const std::string_view>;
 using Sets = std::vector<SetView>;
+using Member = store::ListpackElement;
 // Answers false to end the walk. Views that it is given are valid during the call only.
-using Take = std::function<bool(std::string_view member)>;
+using Take = std::function<bool(const Member& member)>;
 using Combine = void (*)(const Sets& sets, const Take& take);
 
 // The sets at these keys, missing ones as empty; nothing after a WRONGTYPE reply.
@@ -43,7 +46,7 @@ void intersect(const Sets& sets, const Take& take) {
   Sets sorted = sets;
   std::ranges::stable_sort(sorted, {}, [](const SetView& set) { return set.size(); });
   if (sorted[0].size() == 0) return;
-  sorted[0].for_each_while([&](std::string_view member) {
+  sorted[0].for_each_element([&](const Member& member) {
     const bool in_all =
         std::all_of(sorted.begin() + 1, sorted.end(), [&](const SetView& set) { return set.contains(member); });
     return in_all ? take(member) : true;
@@ -54,7 +57,7 @@ void intersect(const Sets& sets, const Take& take) {
 void subtract(const Sets& sets, const Take& take) {
   Sets others(sets.begin() + 1, sets.end());
   std::ranges::stable_sort(others, std::greater{}, [](const SetView& set) { return set.size(); });
-  sets[0].for_each_while([&](std::string_view member) {
+  sets[0].for_each_element([&](const Member& member) {
     return std::ranges::any_of(others, [&](const SetView& set) { return set.contains(member); }) || take(member);
   });
 }
@@ -65,15 +68,23 @@ constexpr size_t kFewSets = 3;
 void unite(const Sets& sets, const Take& take) {
   std::unordered_set<std::string, store::NameHash> taken;
   const bool few = sets.size() <= kFewSets;
+  store::IntText scratch;
   bool more = true;
   for (size_t i = 0; i < sets.size() && more; ++i) {
-    sets[i].for_each_while([&](std::string_view member) {
+    sets[i].for_each_element([&](const Member& member) {
       const auto has = [&](const SetView& set) { return set.contains(member); };
       const bool known = few ? std::any_of(sets.begin(), sets.begin() + static_cast<ptrdiff_t>(i), has)
-                             : !taken.emplace(member).second;
+                             : !taken.emplace(member.text(scratch)).second;
       return more = known || take(member);
     });
   }
+}
+
+// Gives `take` the text of each member of the result.
+template <class TakeText>
+void for_each_text(const Sets& sets, Combine combine, const TakeText& take) {
+  store::IntText scratch;
+  combine(sets, [&](const Member& member) { return take(member.text(scratch)); });
 }
 
 void reply(Context& c, Names names, Combine combine) {
@@ -82,7 +93,7 @@ void reply(Context& c, Names names, Combine combine) {
   RoomMeter room(c);
   const size_t mark = c.reply.begin_deferred();
   size_t count = 0;
-  combine(*sets, [&](std::string_view member) {
+  for_each_text(*sets, combine, [&](std::string_view member) {
     if (!room.add(kReplyCopies * (member.size() + kReplyOverhead))) return false;
     c.reply.bulk(member);
     ++count;
@@ -103,8 +114,49 @@ bool check_room_for_result(Context& c, Names names, const Sets& sets, Combine co
   }
   if (fits(c, copies * bound)) return true;
   RoomMeter room(c);
-  combine(sets, [&](std::string_view member) { return room.add(copies * (member.size() + kElementOverhead)); });
+  for_each_text(sets, combine, [&](std::string_view member) { return room.add(copies * (member.size() + kElementOverhead)); });
   return !room.refused();
+}
+
+// These three replace the key by the result, and return its size.
+size_t store_integers(store::Keyspace& data, const KeyRef& key, const Sets& sets, Combine combine) {
+  std::vector<int64_t> values;
+  size_t sorted = 0;
+  // A union gives an ascending run for each set.
+  const auto merge_run = [&] { std::ranges::inplace_merge(values, values.begin() + static_cast<ptrdiff_t>(std::exchange(sorted, values.size()))); };
+  combine(sets, [&](const Member& member) {
+    if (!values.empty() && *member.integer < values.back()) merge_run();
+    values.push_back(*member.integer);
+    return true;
+  });
+  merge_run();
+  data.erase(key);
+  if (!values.empty()) store::adopt_intset(data, key, store::Intset::pack(values));
+  return values.size();
+}
+
+size_t store_gathered(store::Keyspace& data, const KeyRef& key, const Sets& sets, Combine combine) {
+  std::vector<std::string> members;
+  for_each_text(sets, combine, [&](std::string_view member) {
+    members.emplace_back(member);
+    return true;
+  });
+  data.erase(key);
+  SetValue result(data, key, nullptr);
+  result.reserve(members.size());
+  for (const std::string& member : members) result.add(member);
+  return members.size();
+}
+
+size_t store_directly(store::Keyspace& data, const KeyRef& key, const Sets& sets, Combine combine) {
+  data.erase(key);
+  SetValue result(data, key, nullptr);
+  if (combine == unite) result.reserve(std::ranges::max(sets, {}, &SetView::size).size());
+  for_each_text(sets, combine, [&](std::string_view member) {
+    result.add(member);
+    return true;
+  });
+  return result.size();
 }
 
 // The result takes the place of whatever is at argument 1.
@@ -117,25 +169,10 @@ void store(Context& c, Combine combine, std::string_view event) {
   const bool is_gathered = std::ranges::contains(names, key.bytes) || std::ranges::none_of(*sets, &SetView::is_table);
   if (!check_room_for_result(c, names, *sets, combine, is_gathered)) return;
   const bool replaces = c.find_for_write(key) != nullptr;
-  SetValue result(c.data(key), key, nullptr);
-  if (!is_gathered) {
-    c.data(key).erase(key);
-    if (combine == unite) result.reserve(std::ranges::max(*sets, {}, &SetView::size).size());
-    combine(*sets, [&](std::string_view member) {
-      result.add(member);
-      return true;
-    });
-  } else {
-    std::vector<std::string> members;
-    combine(*sets, [&](std::string_view member) {
-      members.emplace_back(member);
-      return true;
-    });
-    c.data(key).erase(key);
-    result.reserve(members.size());
-    for (const std::string& member : members) result.add(member);
-  }
-  const size_t size = result.size();
+  const auto has_integers = [](const SetView& set) { return set.intset() || set.size() == 0; };
+  const bool is_of_integers = sets->size() <= kFewSets && std::ranges::all_of(*sets, has_integers);
+  const auto way = is_of_integers ? store_integers : is_gathered ? store_gathered : store_directly;
+  const size_t size = way(c.data(key), key, *sets, combine);
   if (size > 0) {
     if (!replaces) c.created(key.bytes);
     c.changed(key.bytes, config::kNotifySet, event);
@@ -194,7 +231,7 @@ void sintercard(Context& c) {
   const auto sets = find_sets(c, c.args.subspan(2, end - 2));
   if (!sets) return;
   int64_t count = 0;
-  intersect(*sets, [&](std::string_view) { return ++count != limit; });
+  intersect(*sets, [&](const Member&) { return ++count != limit; });
   c.reply.integer(count);
 }
 
