@@ -7,8 +7,9 @@
 
 #include "node/base/crc.h"
 
-// Further targets would take seconds to compile, and memory limits the speed of these already.
-#define HWY_DISABLED_TARGETS (~(HWY_AVX2 | HWY_BASELINE_TARGETS))
+// Each further target would take seconds to compile. AVX3_DL is the AVX-512 that counts bits in one instruction.
+#define HWY_WANT_AVX3_DL
+#define HWY_DISABLED_TARGETS (~(HWY_AVX3_DL | HWY_AVX2 | HWY_BASELINE_TARGETS))
 #define HWY_TARGET_INCLUDE "node/base/byte_kernels.cc"
 #include <hwy/foreach_target.h>
 #include <hwy/highway.h>
@@ -19,7 +20,8 @@ namespace {
 
 namespace hn = hwy::HWY_NAMESPACE;
 
-constexpr hn::FixedTag<uint8_t, HWY_TARGET == HWY_AVX2 ? 32 : 16> kBytes;
+// Highway gives the better targets the lower numbers. Only the count of bits gains from more than 32 lanes.
+constexpr hn::FixedTag<uint8_t, HWY_TARGET <= HWY_AVX2 ? 32 : 16> kBytes;
 constexpr size_t kLanes = hn::MaxLanes(kBytes);
 using Bytes = hn::Vec<decltype(kBytes)>;
 constexpr hn::Full128<uint8_t> kBytes16;
@@ -34,13 +36,16 @@ HWY_INLINE hn::Vec<Tag> load(const char* at, Tag tag = {}) {
 // ---- bitmaps ----
 
 uint64_t count_ones(std::string_view bytes) {
-  const hn::Repartition<uint64_t, decltype(kBytes)> longs;
+  const hn::ScalableTag<uint8_t> widest;
+  const hn::Repartition<uint64_t, decltype(widest)> longs;
+  const size_t lanes = hn::Lanes(widest);
   auto sums = hn::Zero(longs);
   size_t at = 0;
-  for (; at + (2 * kLanes) <= bytes.size(); at += 2 * kLanes) {
-    const Bytes ones = hn::Add(hn::PopulationCount(load(&bytes[at])), hn::PopulationCount(load(&bytes[at + kLanes])));
-    sums = hn::Add(sums, hn::SumsOf8(ones));
-  }
+  const auto ones_at = [&](size_t index)
+                           HWY_ATTR { return hn::PopulationCount(load(&bytes[at + (index * lanes)], widest)); };
+  for (; at + (4 * lanes) <= bytes.size(); at += 4 * lanes)
+    sums = hn::Add(sums, hn::SumsOf8(hn::Add(hn::Add(ones_at(0), ones_at(1)), hn::Add(ones_at(2), ones_at(3)))));
+  for (; at + lanes <= bytes.size(); at += lanes) sums = hn::Add(sums, hn::SumsOf8(ones_at(0)));
   uint64_t count = hn::GetLane(hn::SumOfLanes(longs, sums));
   for (; at < bytes.size(); ++at) count += static_cast<uint64_t>(__builtin_popcount(static_cast<uint8_t>(bytes[at])));
   return count;
@@ -132,7 +137,7 @@ HWY_INLINE Words move_register(Words words, uint32_t mask) {
 // Each block of 16 bytes in a vector has one group of packed registers at its beginning. Both functions touch the four
 // bytes behind the last group.
 HWY_INLINE Bytes load_groups(const char* at) {
-#if HWY_TARGET == HWY_AVX2
+#if HWY_TARGET <= HWY_AVX2
   return hn::Combine(kBytes, load(at + kPackedBytes, kBytes16), load(at, kBytes16));
 #else
   return load(at);
@@ -141,7 +146,7 @@ HWY_INLINE Bytes load_groups(const char* at) {
 
 HWY_INLINE void store_groups(Bytes groups, char* at) {
   auto* const to = reinterpret_cast<uint8_t*>(at);
-#if HWY_TARGET == HWY_AVX2
+#if HWY_TARGET <= HWY_AVX2
   hn::StoreU(hn::LowerHalf(groups), kBytes16, to);
   hn::StoreU(hn::UpperHalf(kBytes16, groups), kBytes16, to + kPackedBytes);
 #else
@@ -305,7 +310,7 @@ constexpr uint64_t power_of_x(size_t n) {
 
 ByteKernels kernels_of_target() {
   // Highway's emulation of the multiplication is slower than a table.
-  const bool can_fold = HWY_TARGET == HWY_AVX2;
+  const bool can_fold = HWY_TARGET <= HWY_AVX2;
   return {.instruction_set = hwy::TargetName(HWY_TARGET),
           .count_ones = count_ones,
           .count_leading = count_leading,
@@ -328,13 +333,13 @@ namespace guccho {
 
 HWY_EXPORT(kernels_of_target);
 
-const ByteKernels& byte_kernels() {
-  static const ByteKernels kernels = HWY_DYNAMIC_DISPATCH(kernels_of_target)();
-  return kernels;
+ByteKernels select_byte_kernels() {
+  return HWY_DYNAMIC_DISPATCH(kernels_of_target)();
 }
 
-ByteKernels baseline_byte_kernels() {
-  return HWY_STATIC_DISPATCH(kernels_of_target)();
+const ByteKernels& byte_kernels() {
+  static const ByteKernels kernels = select_byte_kernels();
+  return kernels;
 }
 
 }  // namespace guccho

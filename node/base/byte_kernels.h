@@ -45,7 +45,7 @@ struct ByteKernels {
 
 // The fastest that this processor can run.
 const ByteKernels& byte_kernels();
-// Those that every processor of its architecture can run.
-ByteKernels baseline_byte_kernels();
+// Asks Highway again, whose choice a test can restrict.
+ByteKernels select_byte_kernels();
 
 }  // namespace guccho

@@ -2,11 +2,13 @@
 #include "node/base/byte_kernels.h"
 
 #include <gtest/gtest.h>
+#include <hwy/targets.h>
 
 #include <algorithm>
 #include <bit>
 #include <cstring>
 #include <functional>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -16,6 +18,17 @@
 
 namespace guccho {
 namespace {
+
+std::map<std::string_view, ByteKernels> kernels_of_this_processor() {
+  std::map<std::string_view, ByteKernels> by_name;
+  for (int64_t targets = hwy::SupportedTargets(); targets != 0; targets &= targets - 1) {
+    hwy::SetSupportedTargetsForTest(targets);
+    const ByteKernels kernels = select_byte_kernels();
+    by_name.emplace(kernels.instruction_set, kernels);
+  }
+  hwy::SetSupportedTargetsForTest(0);
+  return by_name;
+}
 
 class ByteKernelsTest : public ::testing::Test {
  protected:
@@ -28,9 +41,9 @@ class ByteKernelsTest : public ::testing::Test {
   }
   static std::string_view text(std::span<const char> bytes) { return {bytes.data(), bytes.size()}; }
   void for_each_case(const std::function<void(const ByteKernels&, size_t size)>& check) {
-    for (const ByteKernels& kernels : {byte_kernels(), baseline_byte_kernels()}) {
+    for (const auto& [name, kernels] : kernels_of_this_processor()) {
       for (size_t size = 0; size < 700 && !HasFailure(); ++size) {
-        SCOPED_TRACE(std::string(kernels.instruction_set) + ", size " + std::to_string(size));
+        SCOPED_TRACE(std::string(name) + ", size " + std::to_string(size));
         check(kernels, size);
         blocks_.clear();
       }
