@@ -302,6 +302,7 @@ Entry* adopt_intset(Keyspace& keyspace, const KeyRef& key, std::string_view ints
   }
   SetValue value(keyspace, key, nullptr);
   IntText scratch;
+  value.reserve(set.count());
   value.expect({}, SIZE_MAX);
   for (size_t i = 0; i < set.count(); ++i) value.add(print_integer(set.at(i), scratch));
   return value.entry();
