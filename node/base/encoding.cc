@@ -34,10 +34,10 @@ Character first_character(std::string_view text) {
   return {text.substr(0, static_cast<size_t>(size)), code, true};
 }
 
-std::string escape_bytes(std::string_view bytes, bool escape_controls) {
+void append_escaped(std::string& out, std::string_view bytes, bool escape_controls) {
   const auto plain_end = std::ranges::find_if(bytes, [](char byte) { return byte < ' ' || byte > '~'; });
-  std::string out(bytes.begin(), plain_end);
-  bytes.remove_prefix(out.size());
+  out.append(bytes.begin(), plain_end);
+  bytes = {plain_end, bytes.end()};
   while (!bytes.empty()) {
     const Character character = first_character(bytes);
     if (character.valid && !(escape_controls && character.is_control())) {
@@ -47,7 +47,6 @@ std::string escape_bytes(std::string_view bytes, bool escape_controls) {
     }
     bytes.remove_prefix(character.bytes.size());
   }
-  return out;
 }
 
 }  // namespace
@@ -90,11 +89,19 @@ std::string_view cut_at_character(std::string_view text, size_t size) {
 }
 
 std::string escape_invalid_utf8(std::string_view bytes) {
-  return escape_bytes(bytes, /*escape_controls=*/false);
+  std::string out;
+  append_escaped(out, bytes, /*escape_controls=*/false);
+  return out;
+}
+
+void append_printable(std::string& out, std::string_view bytes) {
+  append_escaped(out, bytes, /*escape_controls=*/true);
 }
 
 std::string printable(std::string_view bytes) {
-  return escape_bytes(bytes, /*escape_controls=*/true);
+  std::string out;
+  append_printable(out, bytes);
+  return out;
 }
 
 std::string escape_for_json(std::string_view bytes) {

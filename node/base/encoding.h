@@ -20,6 +20,7 @@ std::string_view cut_at_character(std::string_view text, size_t size);
 std::string escape_invalid_utf8(std::string_view bytes);
 // Likewise each byte of a control character or line separator, so that the text is one line and steers no terminal.
 std::string printable(std::string_view bytes);
+void append_printable(std::string& out, std::string_view bytes);
 // For between the quotes of a JSON string. A byte that belongs to no character is written as the character of its
 // value.
 std::string escape_for_json(std::string_view bytes);

@@ -93,9 +93,12 @@ char* write_number(char* out, const Value& value, Format format) {
 // Clients choose some names and values: the first word of a script's error, the address of a replica. Readers split
 // INFO at line ends, and each line at its first colon.
 void print_line(std::string& out, std::string_view name, std::string_view value) {
-  std::string field = printable(name);
-  std::ranges::replace_if(field, [](char c) { return c == ':' || c == '#'; }, '_');
-  out.append(field).append(":").append(printable(value)).append("\r\n");
+  const size_t start = out.size();
+  append_printable(out, name);
+  std::ranges::replace_if(std::span(out).subspan(start), [](char c) { return c == ':' || c == '#'; }, '_');
+  out += ':';
+  append_printable(out, value);
+  out += "\r\n";
 }
 
 void print_field(std::string& out, const Metric& metric, const Snapshot& snapshot) {
