@@ -140,16 +140,20 @@ std::string_view fold_into(std::span<char> out, BitMerge how, std::span<const st
   return sum;
 }
 
+// A result is made in parts of this size, so that the processor reads ahead in all sources at once.
+constexpr size_t kPart = 1024;
+
 // The bits that exactly one source has.
 void keep_single_bits(std::span<char> out, std::span<const std::string_view> sources) {
-  std::string again(out.size(), '\0');
-  std::string twice(out.size(), '\0');
+  std::array<char, 2 * kPart> room{};
+  const std::span<char> again = std::span(room).first(out.size());
+  const std::span<char> twice = std::span(room).last(out.size());
   std::string_view any;
   for (const std::string_view source : sources) {
-    merge_into(twice, BitMerge::kOr, twice, merge_into(again, BitMerge::kAnd, any, source));
+    merge_into(twice, BitMerge::kOr, std::string_view(twice), merge_into(again, BitMerge::kAnd, any, source));
     any = merge_into(out, BitMerge::kOr, any, source);
   }
-  merge_into(out, BitMerge::kClear, any, twice);
+  merge_into(out, BitMerge::kClear, any, std::string_view(twice));
 }
 
 void combine_part(Operation operation, std::span<const std::string_view> sources, std::span<char> out) {
@@ -177,9 +181,8 @@ void combine_part(Operation operation, std::span<const std::string_view> sources
   }
 }
 
-// `out` is as long as the longest source. It is made in parts that stay in the nearest cache.
+// `out` is as long as the longest source.
 void combine_bits(Operation operation, std::span<const std::string_view> sources, std::span<char> out) {
-  constexpr size_t kPart = 8192;
   if (out.size() <= kPart) return combine_part(operation, sources, out);
   std::vector<std::string_view> parts(sources.size());
   for (size_t at = 0; at < out.size(); at += kPart) {
