@@ -68,6 +68,11 @@ struct PortFailed {
   NodeId node;
 };
 
+// The router waits for the node's reply, and needs a fresh NodeView::pong_received.
+struct SignOfLifeWanted {
+  NodeId node;
+};
+
 // --- what clients and the admin service ask for. Error texts are those of redis-server 7.0, without the '-'. ---
 
 namespace request {
@@ -352,6 +357,6 @@ struct LightMessages {
 using Event = std::variant<Tick, LinkEstablished, LinkFailed, LinkLost, LinkAccepted, MessageReceived, ClientRequest,
                            ConfigChanged, DatasetLoaded, FilesEnded, DatasetStatus, ReplicationStatus, SyncedFrom,
                            WasAbsent, PublishToCluster, LightMessages, DiskStatus, PrimaryOrder, DataDropped, Fitness,
-                           FilesFound, PortFailed, LogSynced>;
+                           FilesFound, PortFailed, SignOfLifeWanted, LogSynced>;
 
 }  // namespace guccho::cluster

@@ -13,9 +13,9 @@ namespace {
 
 constexpr size_t kShortWords = 7;
 constexpr size_t kLongWords = 10;
-constexpr std::array<std::string_view, 14> kStepWords = {"",       "CHECK",  "TRYLOCK", "LOCK",        "FIRSTLOCK",
-                                                         "PART",   "UNLOCK", "CONFIRM", "PREPARE",     "DECIDE",
-                                                         "FINISH", "GIVEUP", "ASK",     "LISTPREPARED"};
+constexpr auto kStepWords = std::to_array<std::string_view>(
+    {"", "CHECK", "TRYLOCK", "LOCK", "FIRSTLOCK", "PART", "UNLOCK", "CONFIRM", "PREPARE", "DECIDE", "FINISH", "GIVEUP",
+     "ASK", "LISTPREPARED", "PREPARENOW", "DECIDENOW", "PROBE"});
 constexpr std::array<std::string_view, 4> kNeedWords = {"READ", "KEEP", "WRITE", "STORE"};
 constexpr std::array<uint32_t, 4> kNeedFlags = {0, kMayReplicate, kWrite, kWrite | kDenyOom};
 

@@ -36,6 +36,10 @@ struct Part {
     kGiveUp,        // ends the lock unless it is prepared
     kAsk,           // the detail is the decider
     kListPrepared,  // for the lineage `lock`; the detail has slots that the node must own
+    // These two try the lock, run the commands, and prepare or decide. After a refusal the lock does not exist.
+    kPrepareAtOnce,  // the detail is that of kPrepare
+    kDecideAtOnce,   // the detail is that of kDecide, the permit and the lineage
+    kProbe,          // does nothing
   };
   // The node refuses the step as it would refuse such a command. A part's lock has been judged, so it needs kRead.
   enum class Need : uint8_t {
@@ -51,6 +55,10 @@ struct Part {
   static constexpr std::string_view kAsEvent = "event ";
   // Of the last kPart: its commands run only at the commit, so they need no journal. They must not be able to fail.
   static constexpr std::string_view kDeferred = "deferred";
+  // Ends the detail of a prepare or a decision, if the lock has the commands of several transactions.
+  static constexpr std::string_view kShared = "shared";
+  // Ends the detail of kAsk. The answer "committed" is then the reply to kDecideAtOnce, if there was one.
+  static constexpr std::string_view kWithReplies = "replies";
 
   Step step = Step::kNone;
   Need need = Need::kRead;
@@ -65,11 +73,15 @@ struct Part {
 
   explicit operator bool() const { return step != Step::kNone; }
   bool is_about_lock() const { return step > Step::kCheck; }
-  bool takes_lock() const { return step == Step::kTryLock || step == Step::kLock || step == Step::kFirstLock; }
+  bool is_at_once() const { return step == Step::kPrepareAtOnce || step == Step::kDecideAtOnce; }
+  bool tries_lock() const { return step == Step::kTryLock || is_at_once(); }
+  bool takes_lock() const { return tries_lock() || step == Step::kLock || step == Step::kFirstLock; }
   bool takes_primary_lock() const { return takes_lock() && detail == kWholePrimary; }
-  bool runs_commands() const { return step == Step::kPart || step == Step::kConfirm || step == Step::kPrepare; }
-  // Whether it may commit or undo the tentative writes of a lock.
-  bool ends_lock() const { return step >= Step::kUnlock && step != Step::kPrepare && step != Step::kListPrepared; }
+  bool runs_commands() const {
+    return step == Step::kPart || step == Step::kConfirm || step == Step::kPrepare || is_at_once();
+  }
+  // Whether it may commit or undo the tentative writes of an earlier step.
+  bool ends_lock() const { return step >= Step::kUnlock && step <= Step::kAsk && step != Step::kPrepare; }
 };
 
 Part::Need need_of(uint32_t command_flags);
@@ -85,6 +97,9 @@ inline constexpr std::string_view kSlotMoving = "TRYAGAIN A slot of the transact
 inline constexpr std::string_view kOtherServer =
     "CROSSSLOT A member runs Redis or Valkey, so a command cannot use keys of several primaries";
 inline constexpr std::string_view kLockEnded = "LOCKENDED The lock has ended without its coordinator";
+inline constexpr std::string_view kNotAtOnce = "TRYAGAIN The transaction must take its locks first";
+inline constexpr std::string_view kWouldWake =
+    "WOULDWAKE A client waits for a key, so the transactions need a commit each";
 // The refusal of a command on a router's shared link begins so. The slot follows.
 inline constexpr std::string_view kSlotLocked = "TRYAGAIN A transaction over several primaries holds slot ";
 // It follows kLockBusy or the slot, if the lock waits for a decider.

@@ -2,17 +2,43 @@
 #include "node/locks/commit.h"
 
 #include <algorithm>
+#include <tuple>
 
 namespace guccho::locks {
+
+namespace {
+
+// A prepare record has no messages. Large writes are logged only once at the decider. The coordinator's own shard is
+// the one that is least likely to be cut off from it.
+size_t choose_decider(std::span<const Commit::Owner> owners) {
+  constexpr uint64_t kLargeWrites = uint64_t{64} << 10;
+  const auto rank = [](const Commit::Owner& owner) {
+    const uint64_t bytes = owner.written_bytes;
+    return std::tuple(owner.publishes, bytes > kLargeWrites ? bytes : 0, bytes != 0 && owner.is_own_shard, bytes);
+  };
+  return static_cast<size_t>(std::ranges::max_element(owners, {}, rank) - owners.begin());
+}
+
+}  // namespace
+
+Commit::Commit(std::span<const Owner> owners, Way way) : way_(way), decider_(choose_decider(owners)) {
+  roles_.reserve(owners.size());
+  // At once, a reader prepares too. Its lock must last until the decider has its own, also through a failover.
+  for (const Owner& owner : owners)
+    roles_.push_back(owner.written_bytes != 0 || way == Way::kAtOnce ? Role::kWriter : Role::kReader);
+  if (roles_[decider_] == Role::kWriter) roles_[decider_] = Role::kDecider;
+}
 
 Commit::Message Commit::message_to(size_t owner) const {
   const Role role = roles_[owner];
   switch (round_) {
     case Round::kPrepare:
       if (role == Role::kReader) return Message::kConfirm;
+      if (way_ == Way::kAtOnce) return role == Role::kWriter ? Message::kPrepareAtOnce : Message::kProbe;
       return role == Role::kWriter ? Message::kPrepare : Message::kRun;
     case Round::kDecide:
-      return role == Role::kDecider ? Message::kDecide : Message::kNone;
+      if (role != Role::kDecider) return Message::kNone;
+      return way_ == Way::kAtOnce ? Message::kDecideAtOnce : Message::kDecide;
     case Round::kAsk:
       return role == Role::kDecider ? Message::kAsk : Message::kNone;
     case Round::kTell:

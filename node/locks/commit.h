@@ -1,5 +1,8 @@
 // A coordinator's course from the last command of a transaction to its end. The router performs the rounds with
 // sockets, and the simulator with a model of them.
+//
+// The coordinator holds all locks already, or it commits *at once*: each owner then gets its lock, its commands and its
+// prepare or decision in one message.
 #pragma once
 
 #include <optional>
@@ -16,13 +19,22 @@ inline constexpr Millis kLongestQuestion{60'000};
 class Commit {
  public:
   enum class Role : uint8_t { kReader, kWriter, kDecider };
+  struct Owner {
+    uint64_t written_bytes = 0;
+    bool publishes = false;
+    bool is_own_shard = false;  // the coordinator's
+  };
+  enum class Way : uint8_t { kLocked, kAtOnce };
   enum class Message : uint8_t {
     kNone,
-    // Each goes once, to the node that gave the lock.
+    // Each goes once, to the node that gave the lock or the permit.
     kConfirm,
     kRun,
     kPrepare,
     kDecide,
+    kProbe,  // may be left out
+    kPrepareAtOnce,
+    kDecideAtOnce,
     // These go to the shard's present primary, and may be repeated or lost.
     kAsk,
     kFinish,
@@ -34,8 +46,12 @@ class Commit {
     kSilent,  // it may have taken effect; to kAsk: no decision was told
   };
 
-  // A transaction with a writer has one decider.
-  explicit Commit(std::vector<Role> roles) : roles_(std::move(roles)) {}
+  // A transaction with a writer has one decider. Only such a transaction can commit at once.
+  Commit(std::span<const Owner> owners, Way way);
+
+  // The index of the decider, if the transaction has a writer.
+  size_t decider() const { return decider_; }
+  Role role_of(size_t owner) const { return roles_[owner]; }
 
   bool is_over() const { return round_ == Round::kOver; }
   Message message_to(size_t owner) const;
@@ -50,6 +66,8 @@ class Commit {
 
   void learn(Decision decision);
 
+  Way way_;
+  size_t decider_;
   std::vector<Role> roles_;
   Round round_ = Round::kPrepare;
   Decision decision_ = Decision::kUnknown;

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <ranges>
 #include <utility>
 
 #include "node/locks/text.h"
@@ -22,6 +23,7 @@ std::optional<std::vector<uint64_t>> take_numbers(std::string_view& text) {
   const std::optional<uint64_t> count = take_decimal(text);
   if (!count) return std::nullopt;
   std::vector<uint64_t> numbers;
+  numbers.reserve(std::min<uint64_t>(*count, text.size()));
   while (numbers.size() < *count) {
     const std::optional<uint64_t> number = take_decimal(text);
     if (!number) return std::nullopt;
@@ -40,11 +42,29 @@ std::optional<NodeId> take_node(std::string_view& text) {
   return word == "-" ? NodeId() : NodeId::parse(word);
 }
 
+constexpr std::string_view kLineEnd = "\r\n";
+
+void append_replies(std::string& text, std::string_view replies) {
+  std::vector<std::string_view> lines;
+  for (const auto line : std::views::split(replies, kLineEnd)) lines.emplace_back(line);
+  if (!lines.empty()) append_write(text, Database(), lines);
+}
+
+bool read_replies(std::string_view text, std::string& replies) {
+  return for_each_write(text,
+                        [&replies](Database, auto lines) { replies = fmt::to_string(fmt::join(lines, kLineEnd)); });
+}
+
 }  // namespace
 
 std::string print_slots(std::span<const Slot> slots) {
-  std::string text = std::to_string(slots.size()) + ' ';
-  for (const Slot slot : slots) text.append(std::to_string(slot.value)).push_back(' ');
+  std::string text;
+  text.reserve((6 * slots.size()) + 64);
+  const auto append = [&text](const fmt::format_int& number) {
+    text.append(number.data(), number.size()).push_back(' ');
+  };
+  append(fmt::format_int(slots.size()));
+  for (const Slot slot : slots) append(fmt::format_int(slot.value));
   return text;
 }
 
@@ -52,6 +72,7 @@ std::optional<std::vector<Slot>> take_slots(std::string_view& text) {
   const auto numbers = take_numbers(text);
   if (!numbers) return std::nullopt;
   std::vector<Slot> slots;
+  slots.reserve(numbers->size());
   for (const uint64_t number : *numbers) {
     if (number >= kSlotCount) return std::nullopt;
     slots.emplace_back(static_cast<uint16_t>(number));
@@ -78,6 +99,7 @@ std::string print_commit_record(const CommitRecord& record) {
     text.append(print_node(record.coordinator)).append(" ").append(print_slots(record.slots));
   if (record.kind == RecordKind::kPrepare)
     text.append(print_decider(record.prepared.decider)).append(*record.prepared.writes);
+  if (record.kind == RecordKind::kCommit) append_replies(text, record.replies);
   if (record.kind == RecordKind::kForget)
     text += fmt::format("{} {}", record.forgotten.size(), fmt::join(record.forgotten, " "));
   return text;
@@ -102,6 +124,7 @@ std::optional<CommitRecord> parse_commit_record(std::string_view text) {
     if (!decider || record.slots.empty() || !for_each_write(text, [](Database, auto) {})) return std::nullopt;
     record.prepared = {.decider = *decider, .writes = std::make_shared<const std::string>(text)};
   }
+  if (record.kind == RecordKind::kCommit && !read_replies(text, record.replies)) return std::nullopt;
   if (record.kind == RecordKind::kForget) {
     auto forgotten = take_numbers(text);
     if (!forgotten) return std::nullopt;

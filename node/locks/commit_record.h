@@ -3,7 +3,7 @@
 //
 //   txn lineage <number>
 //   txn prepare <lock> <coordinator> <slots> <decider's lock> <lineage> <shard> <slot> <writes>
-//   txn commit <lock> <coordinator> <one slot of each prepared owner>
+//   txn commit <lock> <coordinator> <one slot of each prepared owner> <replies, if any>
 //   txn end <lock>
 //   txn forget 0 <locks>
 #pragma once
@@ -35,6 +35,7 @@ struct CommitRecord {
   std::vector<Slot> slots = {};
   Prepared prepared = {};
   std::vector<LockId> forgotten = {};
+  std::string replies = {};  // in RESP. The record has them in the form of writes.h, one line a word
 };
 
 std::string print_commit_record(const CommitRecord& record);

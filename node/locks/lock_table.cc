@@ -33,14 +33,20 @@ LockTable::SlotState& LockTable::state_of(Slot slot) {
   return slots_[slot];
 }
 
+void LockTable::set_holder(Slot slot, LockId id) {
+  holders_.resize(kSlotCount);
+  holders_[slot.value] = id;
+  marks_[slot.value].set(id != 0 || slots_.contains(slot));
+}
+
 void LockTable::tidy(Slot slot) {
   const auto found = slots_.find(slot);
   if (found == slots_.end()) return;
   const SlotState& state = found->second;
-  if (state.holder != 0 || state.reservation || !state.waiters.empty() || !state.refused_links.empty()) return;
+  if (state.reservation || !state.waiters.empty() || !state.refused_links.empty()) return;
   slots_.erase(found);
-  marks_[slot.value].set(false);
-  busy_.set(!slots_.empty() || !entries_.empty());
+  marks_[slot.value].set(holder_of(slot) != 0);
+  note_business();
 }
 
 // ---- waiting ----
@@ -48,7 +54,7 @@ void LockTable::tidy(Slot slot) {
 bool LockTable::is_clear(const Request& request, Place place) const {
   bool is_reserved = false;  // for this request, which the earlier waiters wait for
   for (const Slot slot : request.slots) {
-    const auto found = slots_.find(slot);
+    const auto found = marks_[slot.value].get() ? slots_.find(slot) : slots_.end();
     if (found == slots_.end() || !found->second.reservation || !request.takes) continue;
     if (found->second.reservation->origin != request.origin) return false;
     is_reserved = true;
@@ -61,8 +67,7 @@ bool LockTable::is_clear(const Request& request, Place place) const {
     return is_lock(request) && !is_reserved && !places.empty() && *places.begin() < place;
   };
   return !has_earlier(for_all_) && std::ranges::none_of(request.slots, [&](Slot slot) {
-    const auto found = slots_.find(slot);
-    return found != slots_.end() && (found->second.holder != 0 || has_earlier(found->second.waiters));
+    return holder_of(slot) != 0 || (marks_[slot.value].get() && has_earlier(slots_.at(slot).waiters));
   });
 }
 
@@ -82,6 +87,7 @@ bool LockTable::was_refused(const Request& request) const {
 
 Verdict LockTable::admit(const Request& request, Instant now) {
   if (request.slots.empty() && !request.all) return Verdict::kGo;
+  if (request.kind == Kind::kLock && ended_.contains(request.lock)) return Verdict::kRefuse;
   auto known = places_.find(request.waiter);
   const auto is_same = [&](const Request& old) {
     return old.slots == request.slots && old.all == request.all && old.patient == request.patient &&
@@ -141,8 +147,9 @@ void LockTable::withdraw(const Waiter& waiter, Instant now) {
 
 void LockTable::reserve(Slot slot, const Reservation& reservation) {
   SlotState& state = state_of(slot);
-  if (state.holder == 0 && (!state.reservation || state.reservation->origin == reservation.origin))
+  if (holder_of(slot) == 0 && (!state.reservation || state.reservation->origin == reservation.origin))
     state.reservation = reservation;
+  tidy(slot);
 }
 
 void LockTable::end_reservation(Slot slot, uint64_t link, Instant now) {
@@ -159,6 +166,7 @@ void LockTable::enqueue(const Request& request, Instant now) {
   entries_[place] = {.request = request, .since = now};
   busy_.set(true);
   if (request.all) for_all_.insert(place);
+  if (request.kind == Kind::kLock) waiting_locks_[request.lock] = request.waiter;
   for (const Slot slot : request.slots) state_of(slot).waiters.insert(place);
 }
 
@@ -168,6 +176,7 @@ void LockTable::leave(const Waiter& waiter, Instant now) {
   if (!known) return;
   const Request request = std::move(entries_.extract(known.mapped()).mapped().request);
   for_all_.erase(known.mapped());
+  if (request.kind == Kind::kLock) waiting_locks_.erase(request.lock);
   std::set<Place> first;
   const auto note_first = [&first](const SlotState& state) {
     if (!state.waiters.empty()) first.insert(*state.waiters.begin());
@@ -182,7 +191,7 @@ void LockTable::leave(const Waiter& waiter, Instant now) {
   }
   if (!for_all_.empty()) first.insert(*for_all_.begin());
   for (const Place place : first) offer_turn(place, now);
-  busy_.set(!slots_.empty() || !entries_.empty());
+  note_business();
 }
 
 void LockTable::offer_turn(Place place, Instant now) {
@@ -225,14 +234,16 @@ bool LockTable::add(LockId id, Lock lock) {
 }
 
 void LockTable::restore(LockId id, Lock lock) {
-  for (const Slot slot : lock.slots) state_of(slot).holder = id;
+  busy_.set(true);
+  for (const Slot slot : lock.slots) set_holder(slot, id);
   locks_.emplace(id, std::move(lock));
 }
 
 void LockTable::extend(LockId id, std::span<const Slot> slots) {
   std::vector<Slot>& held = find(id)->slots;
   for (const Slot slot : slots) {
-    if (std::exchange(state_of(slot).holder, id) != id) held.push_back(slot);
+    if (holder_of(slot) != id) held.push_back(slot);
+    set_holder(slot, id);
   }
 }
 
@@ -266,28 +277,29 @@ Lock* LockTable::find(LockId id) {
   return found != locks_.end() ? &found->second : nullptr;
 }
 
-LockId LockTable::holder_of(Slot slot) const {
-  const auto found = slots_.find(slot);
-  return found != slots_.end() ? found->second.holder : 0;
-}
-
 void LockTable::release(LockId id, Instant now) {
   const auto lock = locks_.extract(id);
   if (!lock) return;
   std::set<Place> waiters = for_all_;
   for (const Slot slot : lock.mapped().slots) {
     if (holder_of(slot) != id) continue;
-    SlotState& state = slots_[slot];
-    state.holder = 0;
-    waiters.insert(state.waiters.begin(), state.waiters.end());
-    tidy(slot);
+    set_holder(slot, 0);
+    if (const auto state = slots_.find(slot); state != slots_.end()) waiters.insert_range(state->second.waiters);
   }
+  note_business();
   narrow(id, now);
   for (const Place place : waiters) offer_turn(place, now);
 }
 
 void LockTable::end(LockId id, Instant now) {
+  const auto waiting = waiting_locks_.extract(id);
+  if (waiting) {
+    woken_.push_back(waiting.mapped());  // to be refused
+    leave(waiting.mapped(), now);
+  }
+  const bool was_held = locks_.contains(id);
   release(id, now);
+  if (was_held && !waiting) return;  // its request has come already
   if (!ended_.insert(id).second) return;
   ended_order_.push_back(id);
   if (ended_order_.size() <= kMostEnded) return;

@@ -103,7 +103,7 @@ class LockTable {
   void narrow(LockId id, Instant now);
   Lock* find(LockId id);
   // 0: none.
-  LockId holder_of(Slot slot) const;
+  LockId holder_of(Slot slot) const { return marks_[slot.value].get() && !holders_.empty() ? holders_[slot.value] : 0; }
   const std::unordered_map<LockId, Lock>& locks() const { return locks_; }
   // A lock in the request's way whose transaction is in doubt, or null.
   const Lock* doubtful_holder(const Request& request) const;
@@ -111,7 +111,7 @@ class LockTable {
   void set_doubt(LockId id, Prepared::Doubt doubt, Instant now);
   void release(LockId id, Instant now);
   void release_if(const std::function<bool(const Lock&)>& test, Instant now);
-  // As release(). The ID is remembered, so that a late request for the lock does not take effect.
+  // As release(). A request for the lock that waits leaves its queue, and one that comes late takes no effect.
   void end(LockId id, Instant now);
   // The node has become a replica, which has only prepared locks.
   void drop_locks(Instant now);
@@ -124,13 +124,14 @@ class LockTable {
     std::optional<Instant> turn = {};  // since when it need not wait
   };
   struct SlotState {
-    LockId holder = 0;
     std::optional<Reservation> reservation;
     std::set<Place> waiters;
     std::map<uint64_t, Instant> refused_links;
   };
 
   SlotState& state_of(Slot slot);
+  void set_holder(Slot slot, LockId id);
+  void note_business() { busy_.set(!locks_.empty() || !slots_.empty() || !entries_.empty()); }
   void tidy(Slot slot);
   Place new_place(const Request& request) const { return request.first ? INT64_MIN + next_place_ : next_place_; }
   bool is_clear(const Request& request, Place place) const;
@@ -143,10 +144,12 @@ class LockTable {
   void wake_all(Instant now);
 
   std::unordered_map<LockId, Lock> locks_;
-  std::map<Slot, SlotState> slots_;  // the marked ones
+  std::vector<LockId> holders_;      // by slot; empty until the first lock
+  std::map<Slot, SlotState> slots_;  // A slot is marked if it has a holder, or an entry here.
   std::map<Place, Entry> entries_;
   std::map<Waiter, Place> places_;
   std::set<Place> for_all_;
+  std::unordered_map<LockId, Waiter> waiting_locks_;
   Place next_place_ = 1;
   std::vector<Waiter> woken_;
   std::set<LockId> ended_;

@@ -23,12 +23,22 @@ Ruling Participant::prepare(LockId id, const Decider& decider, std::string write
               .prepared = {.decider = decider, .writes = std::make_shared<const std::string>(std::move(writes))}}};
 }
 
-Ruling Participant::decide(LockId id, std::vector<Slot> owners) const {
+uint64_t Participant::give_permit(uint64_t random) {
+  if (permit_ == 0) permit_ = random;
+  return permit_;
+}
+
+bool Participant::honours(uint64_t permit, uint64_t lineage) const {
+  return permit != 0 && permit == permit_ && lineage == lineage_;
+}
+
+Ruling Participant::decide(LockId id, std::vector<Slot> owners, std::string replies) const {
   return {.writes = Ruling::Writes::kCommit,
           .record = CommitRecord{.kind = CommitRecord::Kind::kCommit,
                                  .id = id,
                                  .coordinator = table_.find(id)->coordinator,
-                                 .slots = std::move(owners)}};
+                                 .slots = std::move(owners),
+                                 .replies = std::move(replies)}};
 }
 
 Decision Participant::decision_of(const Decider& decider) const {
@@ -36,9 +46,10 @@ Decision Participant::decision_of(const Decider& decider) const {
   return decider.lineage == lineage_ ? Decision::kAborted : Decision::kUnknown;
 }
 
-// An abort need not be remembered, since a commit needs the lock. Its record makes the reply wait for the shard's
-// members, so a primary that was replaced never gives it.
+// An abort need not be remembered, since a commit needs the lock or the permit. Its record makes the reply wait for the
+// shard's members, so a primary that was replaced never gives it.
 Ruling Participant::abort(const Decider& decider) {
+  revoke_permit();
   return {.writes = Ruling::Writes::kUndo, .record = CommitRecord{.id = decider.lock}};
 }
 
@@ -64,6 +75,7 @@ std::vector<LockId> Participant::prepared_for(uint64_t lineage) const {
 }
 
 void Participant::end_unprepared(Instant now) {
+  revoke_permit();
   table_.release_if([](const Lock& lock) { return !lock.prepared; }, now);
 }
 
@@ -81,12 +93,12 @@ void Participant::apply(const CommitRecord& record, Instant now) {
       break;
     }
     case CommitRecord::Kind::kCommit:
-      decisions_[record.id] = {.coordinator = record.coordinator, .owners = record.slots, .since = now};
+      decisions_[record.id] = {
+          .coordinator = record.coordinator, .owners = record.slots, .replies = record.replies, .since = now};
       table_.release(record.id, now);
       break;
     case CommitRecord::Kind::kEnd:
-      // The request for a lock can arrive behind its end.
-      table_.find(record.id) != nullptr ? table_.release(record.id, now) : table_.end(record.id, now);
+      table_.end(record.id, now);
       break;
     case CommitRecord::Kind::kForget:
       for (const LockId id : record.forgotten) decisions_.erase(id);
@@ -104,7 +116,11 @@ std::vector<CommitRecord> Participant::snapshot() const {
         {.kind = kPrepare, .id = id, .coordinator = lock.coordinator, .slots = lock.slots, .prepared = *lock.prepared});
   }
   for (const auto& [id, decision] : decisions_)
-    records.push_back({.kind = kCommit, .id = id, .coordinator = decision.coordinator, .slots = decision.owners});
+    records.push_back({.kind = kCommit,
+                       .id = id,
+                       .coordinator = decision.coordinator,
+                       .slots = decision.owners,
+                       .replies = decision.replies});
   return records;
 }
 
@@ -112,6 +128,7 @@ void Participant::clear(Instant now) {
   table_.release_if([](const Lock&) { return true; }, now);
   decisions_.clear();
   lineage_ = 0;
+  revoke_permit();
 }
 
 }  // namespace guccho::locks

@@ -5,6 +5,10 @@
 //
 // The *lineage* is a random number that a shard draws once and keeps with its data. A shard with another lineage than a
 // transaction names has lost its data, so the lack of a decision proves nothing there.
+//
+// The *permit* is a random number that a primary tells with each grant, and keeps only in memory. It stands in for the
+// decider's lock while that does not exist yet: a coordinator names it to lock, run and decide in one step. Whatever
+// would end that lock revokes the permit. So after the answer "aborted", no node of the shard can commit.
 #pragma once
 
 #include <optional>
@@ -30,6 +34,7 @@ class Participant {
   struct Committed {
     NodeId coordinator;
     std::vector<Slot> owners;  // one slot of each prepared owner
+    std::string replies = {};  // to the commands that ran in the deciding step
     Instant since{};
   };
 
@@ -43,10 +48,15 @@ class Participant {
   // Each step up to the decision begins with this. False: the lock has ended, or an earlier step is missing.
   bool begin_step(LockId id, uint64_t number, Instant now);
   Ruling prepare(LockId id, const Decider& decider, std::string writes) const;
-  Ruling decide(LockId id, std::vector<Slot> owners) const;
+  Ruling decide(LockId id, std::vector<Slot> owners, std::string replies = {}) const;
+  // `random` becomes the permit if there is none. It is not 0.
+  uint64_t give_permit(uint64_t random);
+  // Whether a step may lock and decide. The lock must be added in the same call as this check.
+  bool honours(uint64_t permit, uint64_t lineage) const;
+  void revoke_permit() { permit_ = 0; }
   // The answer to a question about a transaction. kAborted holds only once abort() has been carried out.
   Decision decision_of(const Decider& decider) const;
-  static Ruling abort(const Decider& decider);
+  Ruling abort(const Decider& decider);
   // Carries a decision out at another owner than the decider. It may come any number of times.
   Ruling finish(LockId id, Decision decision) const;
   // Ends a lock without a decision, unless it is prepared.
@@ -67,6 +77,7 @@ class Participant {
  private:
   LockTable& table_;
   uint64_t lineage_ = 0;  // 0: the shard has taken part in no transaction
+  uint64_t permit_ = 0;
   std::unordered_map<LockId, Committed> decisions_;
 };
 

@@ -42,8 +42,8 @@ std::string cross_slot_advice(std::string_view key, std::string_view other, Apar
   return text;
 }
 
-bool is_about_primaries(std::string_view reply) {
-  return reply.starts_with("-CROSSSLOT Keys in request") && reply.contains("\" are on different primaries. ");
+bool is_about_primaries(std::string_view error) {
+  return error.starts_with("CROSSSLOT Keys in request") && error.contains("\" are on different primaries. ");
 }
 
 }  // namespace guccho::routing

@@ -18,6 +18,6 @@ enum class Apart : uint8_t {
 
 std::string cross_slot_advice(std::string_view key, std::string_view other, Apart how);
 // Whether the reply is such advice, of kPrimaries.
-bool is_about_primaries(std::string_view reply);
+bool is_about_primaries(std::string_view error);
 
 }  // namespace guccho::routing

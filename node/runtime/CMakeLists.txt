@@ -32,15 +32,16 @@ guccho_library(guccho_runtime
           control/bus_keys.cc control/control_guard.cc control/control_settings.cc
           router/links/inquiries.cc router/links/message.cc router/links/route.cc router/links/router_reply.cc
           router/links/outages.cc router/links/router_upstream.cc router/links/upstreams.cc
-          router/forwarding/client.cc router/forwarding/job.cc router/forwarding/lanes.cc router/forwarding/replica_reads.cc
+          router/forwarding/client.cc router/forwarding/job.cc router/forwarding/job_command.cc
+          router/forwarding/lanes.cc router/forwarding/replica_reads.cc
           router/fanout/info_totals.cc router/fanout/on_channels.cc router/fanout/on_clients.cc router/fanout/on_info.cc
           router/fanout/on_logs.cc router/fanout/on_nodes.cc router/fanout/on_scan.cc router/fanout/on_scripts.cc
           router/fanout/on_settings.cc router/fanout/on_shards.cc router/fanout/procedures.cc router/fanout/script_copier.cc
           router/fanout/on_hot_keys.cc router/fanout/port_directory.cc router/fanout/settings_copier.cc
           router/commit/copies.cc router/commit/fiber.cc router/commit/lock_recovery.cc router/commit/scratch.cc
-          router/commit/script_fiber.cc router/commit/script_fibers.cc router/commit/span.cc router/commit/span_commit.cc
-          router/commit/span_extend.cc router/commit/span_groups.cc router/commit/span_locks.cc router/commit/span_unlocked.cc
-          router/commit/span_batches.cc router/commit/step_calls.cc
+          router/commit/script_fiber.cc router/commit/script_fibers.cc router/commit/span.cc router/commit/attempt.cc
+          router/commit/attempt_commit.cc router/commit/finishes.cc router/commit/further_locks.cc
+          router/commit/held_locks.cc router/commit/span_scheduler.cc router/commit/step_calls.cc
           router/transactions/on_each_key.cc router/transactions/on_keys.cc router/transactions/on_spans.cc
           router/transactions/on_transactions.cc router/transactions/peeks.cc router/transactions/span_all_keys.cc
           router/transactions/span_combine.cc router/transactions/span_commands.cc router/transactions/span_gather.cc

@@ -2,7 +2,7 @@
 
 from integration.lib import resp
 from integration.lib.router import RouterCase, key_in
-from integration.lib.spans import BESIDE_A, A, B, C, counter, wait_decided
+from integration.lib.spans import BESIDE_A, A, B, C, counter, steps_at, wait_decided
 
 
 class Batches(RouterCase):
@@ -12,30 +12,27 @@ class Batches(RouterCase):
                                                           cluster_node_timeout=20000).servers
         self.client = self.raw(self.first)
         self.client.call("MSET", A, 0, B, 0, C, 0)
-        wait_decided([self.first, self.second, self.third])  # a decider's questions count as steps
-
-    def steps_at_second(self):
-        return int(self.second.info("commandstats")["cmdstat_exec"].split(",")[0].removeprefix("calls="))
+        wait_decided([self.first, self.second, self.third])
 
     def transactions(self, *queues):
         commands = [command for queue in queues for command in (("MULTI",), *queue, ("EXEC",))]
         return [reply for command, reply in zip(commands, self.client.pipeline(commands), strict=True) if command == ("EXEC",)]
 
     def test_the_writes_of_a_pipeline_have_one_commit_and_their_own_replies(self):
-        steps, commits = self.steps_at_second(), counter(self.first, "transaction_commits")
+        steps, commits = steps_at(self.second), counter(self.first, "transaction_commits")
         commands = [("MSET", A, 1, B, 1), ("DEL", A, B, C), ("UNLINK", A, B), ("MSET", B, 2, C, 2), ("DEL", B, A)]
         self.assertEqual(self.client.pipeline(commands), ["OK", 3, 0, "OK", 1])
-        self.assertLessEqual(self.steps_at_second() - steps, 4)
+        self.assertLessEqual(steps_at(self.second) - steps, 4)
         self.assertEqual(counter(self.first, "transaction_commits") - commits, len(commands))
 
     def test_the_transactions_of_a_pipeline_have_one_commit_and_their_own_replies(self):
-        steps = self.steps_at_second()
+        steps = steps_at(self.second)
         replies = self.transactions(
             [("INCR", A), ("INCR", B)], [("INCR", B)], [("DEL", A, C), ("GET", B)], [("LPOP", B), ("INCR", A)]
         )
         self.assertEqual(replies[:3], [[1, 1], [2], [2, b"2"]])
         self.assertEqual([str(reply).split()[0] for reply in replies[3]], ["WRONGTYPE", "1"])
-        self.assertLessEqual(self.steps_at_second() - steps, 4)
+        self.assertLessEqual(steps_at(self.second) - steps, 4)
 
     def test_a_refused_transaction_leaves_its_neighbours_whole(self):
         self.third.call("CONFIG", "SET", "maxmemory", 1)
@@ -81,11 +78,11 @@ class Batches(RouterCase):
         for client in clients:
             client.call("PING")
         keys = [key_in(5500, 10900, f"own{n}") for n in range(len(clients))]
-        steps = self.steps_at_second()
+        steps = steps_at(self.second)
         self.first.freeze()  # so that all arrive in one turn
         for client, key in zip(clients, keys, strict=True):
             client.send(b"".join(resp.encode(*words) for words in (("MULTI",), ("INCR", BESIDE_A), ("INCR", key), ("EXEC",))))
         self.first.thaw()
         results = [[client.read() for _ in range(4)][-1] for client in clients]
         self.assertEqual(sorted(results), [[n + 1, 1] for n in range(len(clients))])
-        self.assertLess(self.steps_at_second() - steps, len(clients))
+        self.assertLess(steps_at(self.second) - steps, len(clients))

@@ -21,7 +21,8 @@ target_compile_options(guccho_sim PRIVATE ${GUCCHO_SIM_OPTIONS})
 guccho_executable(sim SOURCES main.cc DEPS guccho_sim Threads::Threads)
 
 guccho_executable(commit_sim
-  SOURCES commit/coordinator.cc commit/faults.cc commit/guards.cc commit/main.cc commit/moves.cc commit/network.cc
+  SOURCES commit/batch.cc commit/scheduling.cc
+          commit/coordinator.cc commit/faults.cc commit/guards.cc commit/main.cc commit/moves.cc commit/network.cc
           commit/owner.cc commit/shard.cc commit/store.cc commit/upkeep.cc commit/world.cc
   DEPS guccho_locks guccho_slots guccho_base fmt::fmt)
 target_compile_options(commit_sim PRIVATE ${GUCCHO_SIM_OPTIONS})

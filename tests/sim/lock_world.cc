@@ -1,5 +1,5 @@
 // The owners as in node/runtime/worker/lookup/lock_gate.cc, and the coordinators as in
-// node/runtime/router/commit/span_locks.cc.
+// node/runtime/router/commit/held_locks.cc.
 #include "tests/sim/lock_world.h"
 
 #include <fmt/core.h>
@@ -153,7 +153,8 @@ void LockWorld::ask(Coordinator& c, size_t group, size_t place, bool waits) {
   const locks::LockId id = c.groups[group].lock = ++last_lock_;
   const Request request{.kind = waits ? Request::Kind::kLock : Request::Kind::kTryLock,
                         .waiter = {.client = 1000 + id},
-                        .slots = c.groups[group].slots};
+                        .slots = c.groups[group].slots,
+                        .lock = id};
   const auto decide = [this, &c, &owner, id, request, step = c.step, place](Verdict verdict) {
     const bool granted =
         verdict == Verdict::kGo && owner.table.add(id, {.coordinator = {}, .slots = request.slots, .since = now_});

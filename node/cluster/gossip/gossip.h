@@ -42,6 +42,7 @@ class Gossip : Context {
   void send_heartbeat(const Node& to, bus::MessageType type);
   void send_ping(const Node& to);
   void ping_replicas();
+  void on_event(const SignOfLifeWanted& e);
   // Answers a PING or a MEET. `to` is null for a stranger.
   void send_pong(LinkId link, const Node* to, const bus::PingBody& ping);
   // Sends a heartbeat that names no other node.

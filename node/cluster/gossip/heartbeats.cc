@@ -79,6 +79,14 @@ void Gossip::send_ping(const Node& to) {
   if (links_->is_open(to)) send_heartbeat(to, bus::MessageType::kPing);
 }
 
+// The view of the next tick has the answer.
+void Gossip::on_event(const SignOfLifeWanted& e) {
+  const Node* peer = nodes_->find(e.node);
+  if (peer == nullptr || !peer->is_peer()) return;
+  if (!failures_->awaited_since(*peer)) send_ping(*peer);
+  step_->changed(Urgency::kTick);
+}
+
 void Gossip::ping_replicas() {
   for (const Node* replica : self_->replicas) send_ping(*replica);
 }

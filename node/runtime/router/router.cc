@@ -45,6 +45,12 @@ bool is_valid_caching(const commands::Tracking& tracking, const commands::Queued
          commands::equals_ignore_case(tracking.opt_in ? "yes" : "no", q.args[2]);
 }
 
+// Such a command finds the lock of a commit that has not finished, and waits for it at the owner.
+bool meets_locks(const Connection& c, const CommandSpec& spec) {
+  const bool is_on_keys = spec.plain || spec.scope == Scope::kEachKey || spec.is_about_transaction();
+  return is_on_keys && read_from_for(c, c.home().config()) == config::ReadFrom::kPrimary;
+}
+
 }  // namespace
 
 Router::Router(Worker& worker)
@@ -54,7 +60,7 @@ Router::Router(Worker& worker)
       jobs_(worker, upstreams_,
             {worker.script_inspector(), worker.locator(), worker.connections(), worker.waiting(), worker.tracker(),
              worker.executor(), worker.section_jobs()},
-            with_state(procedures::await_invalidations, relay_)) {
+            [this](Job& job, std::string reply) { return procedures::await_invalidations(job, relay_, std::move(reply)); }) {
   upstreams_.set_reopen_check([this](Slot slot) { return lanes_.is_settled(slot); });
   jobs_.drop_indexes = [this](Job& job) { return catalog_.drop_all(job); };
 }
@@ -151,6 +157,8 @@ Forwarder::Way Router::choose(Connection& c, const CommandSpec& spec, std::span<
                               Target& target, bool queueing) {
   using Kind = RouteChoice::Kind;
   chosen_replica_ = nullptr;
+  if (Finishes& finishes = coordinator_.shared.finishes; !queueing && finishes.are_open_for(c.id) && !meets_locks(c, spec))
+    return prepare(c, [&finishes](Job& job) { return finishes.await(job); }, spec, args, Slot());
   const Facts facts(*this, c, spec, args);
   RouteChoice choice = choose_route({.client = c,
                                      .spec = spec,
@@ -180,7 +188,29 @@ Forwarder::Way Router::run_choice(Connection& c, const CommandSpec& spec, std::s
   if (const std::optional<Way> way = choose_replica(c, spec, args, target)) return *way;
   if (kind == RouteChoice::Kind::kHere) return Way::kHere;
   if (kind == RouteChoice::Kind::kLane) return enter_lane(c, spec, target.slot);
-  return c.has_outstanding() ? Way::kLater : Way::kAway;
+  if (c.has_outstanding()) return Way::kLater;
+  return holds_for_room(c, spec) ? Way::kHeld : Way::kAway;
+}
+
+// Other jobs do not wait for locks, and SCRIPT KILL must not wait for those that do.
+bool Router::holds_for_room(Connection& c, const CommandSpec& spec) {
+  const bool is_on_keys = spec.scope == Scope::kKeys || spec.scope == Scope::kEachKey;
+  if (!is_on_keys || c.id == std::exchange(has_room_for_, 0) || (without_room_.empty() && jobs_.has_room())) return false;
+  c.hold(Hold::kPaused);
+  c.paused_command_blocks = spec.has(commands::kBlocking);
+  without_room_.push_back(c.id);
+  worker_.stats().memory_waits.add();
+  return true;
+}
+
+// Each job ends in a limited time, and so does this wait. False: no client could go on.
+bool Router::release_for_room() {
+  if (without_room_.empty() || !jobs_.has_room()) return false;
+  has_room_for_ = without_room_.front();
+  without_room_.pop_front();
+  if (Connection* c = worker_.find_connection(has_room_for_); c != nullptr && c->held() == Hold::kPaused) c->release();
+  has_room_for_ = 0;
+  return true;
 }
 
 Forwarder::Way Router::prepare(Connection& c, const Procedure& procedure, const CommandSpec& spec,
@@ -238,7 +268,7 @@ Forwarder::Way Router::take_plain(Connection& c, const CommandSpec& spec, std::s
 bool Router::may_join(const Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
                       const Target& target) const {
   const Job& job = *jobs_.of_client(c.id);
-  if (!job.exec) return procedures::may_follow(job, spec, args);
+  if (!job.command().exec) return procedures::may_follow(job, spec, args);
   if (spec.role == commands::Role::kMulti) return args.size() == 1;
   const bool has_owners = target.slot && (target.spans_primaries || !target.nowhere_whole);
   return spec.role == commands::Role::kExec && has_owners && procedures::may_follow(job, c.transaction);
@@ -248,7 +278,7 @@ bool Router::may_join(const Connection& c, const CommandSpec& spec, std::span<co
 void Router::begin_gathering(Connection& c) {
   const Job* job = jobs_.of_client(c.id);
   c.routed.gathers = job != nullptr && c.is_plain() && c.user->unrestricted() && isolates_commands(worker_) &&
-                     !is_memory_tight() && (job->exec ? procedures::may_lead(*job->exec) : procedures::may_lead(*job));
+                     !is_memory_tight() && (job->command().exec ? procedures::may_lead(*job->command().exec) : procedures::may_lead(*job));
   if (c.routed.gathers) c.hold(Hold::kNone);
 }
 
@@ -256,7 +286,7 @@ void Router::take(Connection& c, const CommandSpec& spec, std::span<const std::s
                   const Target& target) {
   if (c.routed.gathers) {
     return jobs_.of_client(c.id)->followers.push_back(
-        {.spec = &spec, .sequence = c.replies.reserve(), .request = encode(args), .slot = key_slot(args[1])});
+        {c.replies.reserve(), JobCommand::of(spec, args, key_slot(args[1]))});
   }
   forward(c, c.replies.reserve(), spec, args, target, c.tracking && c.tracking->remembers());
   if (spec.scope == Scope::kEachKey && target.nowhere_whole) begin_gathering(c);
@@ -282,17 +312,13 @@ Job& Router::start(const Procedure& procedure, Connection& c, uint64_t sequence,
                    std::span<const std::string_view> args, Slot slot) {
   c.hold(Hold::kDrain);
   Job& job = jobs_.start(procedure, &c, sequence);
-  job.set_command(spec, args, slot);
+  job.set_command(JobCommand::of(spec, args, slot));
   return job;
 }
 
 void Router::take_exec(Connection& c, std::unique_ptr<ExecJob> job, const Target& target, bool watches_elsewhere) {
   if (c.routed.gathers) {
-    return jobs_.of_client(c.id)->followers.push_back({.spec = &commands::exec_command(),
-                                                       .sequence = c.replies.reserve(),
-                                                       .exec = std::move(job),
-                                                       .slot = target.slot.value_or(Slot()),
-                                                       .spans_primaries = target.spans_primaries});
+    return jobs_.of_client(c.id)->followers.push_back({c.replies.reserve(), JobCommand::of(std::move(job), target.slot.value_or(Slot()), target.spans_primaries)});
   }
   Procedure procedure = with_state(watches_elsewhere ? procedures::exec_watched : procedures::exec, coordinator_);
   if (!job->searches.empty()) {
@@ -314,10 +340,7 @@ void Router::start_exec(const Procedure& procedure, Connection& c, uint64_t sequ
       tracking_.remember(c, *q.spec, views_of(q), reads_count, job.routed_for);
     }
   }
-  job.spec = &commands::exec_command();
-  job.slot = target.slot.value_or(Slot());
-  job.exec = std::move(exec);
-  job.spans_primaries = target.spans_primaries;
+  job.set_command(JobCommand::of(std::move(exec), target.slot.value_or(Slot()), target.spans_primaries));
 }
 
 void Router::take_back(uint64_t client, uint64_t sequence, std::string_view request) {
@@ -395,7 +418,7 @@ void Router::client_gone(uint64_t client) {
 
 void Router::flush() {
   for (bool has_sent = true; has_sent; has_sent = upstreams_.flush()) {
-    while (jobs_.run() || lanes_.fail_given_up()) {
+    while (release_for_room() || jobs_.run() || lanes_.fail_given_up()) {
     }
     // A forwarded command may publish, and its message must reach the other workers behind those of this turn.
     if (worker_.mailbox().has_news()) worker_.share_results();
@@ -409,7 +432,11 @@ void Router::step() {
   const bool inquiry_ended = upstreams_.inquiries().take_ended();
   if (upstreams_.now() < next_tick_ && view.version == seen_view_ && !inquiry_ended) return;
   next_tick_ = upstreams_.now() + kTick;
-  if (std::exchange(seen_view_, view.version) != view.version) tell_sentinel_clients(view);
+  if (std::exchange(seen_view_, view.version) != view.version) {
+    tell_sentinel_clients(view);
+    coordinator_.shared.owners.forget_if([&view](const NodeId& node) { return view.find(node) == nullptr; });
+  }
+  if (coordinator_.scheduler.has_queues()) coordinator_.scheduler.step(upstreams_.now());
   upstreams_.check();
   jobs_.step();
   lanes_.step();

@@ -56,8 +56,10 @@ class Router final : public Forwarder {
   void send_away(uint64_t client) override;
   void flush() override;
   bool active() const override {
-    return !lanes_.empty() || jobs_.has_sleepers() || !upstreams_.inquiries().empty() || lock_recovery_.is_urgent();
+    return !lanes_.empty() || jobs_.has_sleepers() || !upstreams_.inquiries().empty() || lock_recovery_.is_urgent() ||
+           coordinator_.scheduler.has_queues();
   }
+  bool has_delayed_messages() const override { return upstreams_.has_delays(); }
   void step() override;
   bool may_span() const override { return may_span_primaries(worker_); }
 
@@ -72,6 +74,8 @@ class Router final : public Forwarder {
               std::span<const std::string_view> args, Slot slot);
   std::optional<Way> choose_replica(Connection& c, const commands::CommandSpec& spec,
                                     std::span<const std::string_view> args, Target& target);
+  bool holds_for_room(Connection& c, const commands::CommandSpec& spec);
+  bool release_for_room();
   Way enter_lane(Connection& c, const commands::CommandSpec& spec, std::optional<Slot> slot);
   void tell_sentinel_clients(const cluster::View& view);
   void forward(Connection& c, uint64_t sequence, const commands::CommandSpec& spec,
@@ -106,6 +110,8 @@ class Router final : public Forwarder {
   // The jobs use all other parts, so they end first.
   Jobs jobs_;
 
+  std::deque<uint64_t> without_room_;  // clients whose next command needs a job, in the order of arrival
+  uint64_t has_room_for_ = 0;          // the one that is being released
   Upstream* chosen_replica_ = nullptr;  // by choose(), for take()
   config::ReadFrom seen_read_from_ = config::ReadFrom::kPrimary;
   uint64_t seen_view_ = 0;

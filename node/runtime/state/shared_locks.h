@@ -8,6 +8,7 @@
 #include <unordered_map>
 #include <unordered_set>
 
+#include "node/base/random.h"
 #include "node/locks/commit_times.h"
 #include "node/locks/lock_table.h"
 #include "node/locks/participant.h"
@@ -27,6 +28,7 @@ class SharedLocks {
     Instant lineage_due{};    // from then on, the next lock that may write logs the lineage
     bool is_closed = false;   // the node stops, and grants no tentative lock
     Instant drains_until{};   // it grants no new lock before, since an archive's checkpoint waits for all locks
+    Rng random{random_seed()};
   };
 
   // `wake` makes a waiter ask again, on its own worker.

@@ -54,6 +54,7 @@ struct Tentative {
   store::Journal journal;
   std::string writes;                // see locks/writes.h
   bool has_deferred_writes = false;  // some have not run (Part::kDeferred)
+  bool wakes_clients = false;        // a blocked client waits for a key that has changed
   std::vector<Effect> effects;
   size_t effect_bytes = 0;
   MemoryReservation memory{MemoryUse::kRouter};

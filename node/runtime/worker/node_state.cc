@@ -87,7 +87,10 @@ void NodeState::forget_transactions() {
 }
 
 void NodeState::take_role(const cluster::View& view, const routing::RouteTable& fresh) {
-  if (!std::exchange(leads_, fresh.is_primary) && leads_) ++term_;
+  if (std::exchange(leads_, fresh.is_primary) != fresh.is_primary) {
+    term_ += leads_ ? 1 : 0;
+    locks.with_state([](SharedLocks::State& state) { state.participant.revoke_permit(); });
+  }
   if (std::exchange(slot_losses_, view.member_rule.losses) != view.member_rule.losses && leads_) {
     outcomes.with([](auto& state) { state.kept.drop_replies(); });
   }

@@ -155,6 +155,7 @@ Millis Worker::sleep_time(bool parked) {
       waiting_.awaits_frees() || node_checks_.has_waiting_publishers() || node_.pauses.end_of_backup_hold() != passed_hold_) {
     timeout = std::min(timeout, Millis(1));
   }
+  if (router_->has_delayed_messages()) timeout = std::min(timeout, Millis(1));
   if (router_->active()) timeout = std::min(timeout, Forwarder::kTick);
   if (!node_.locks.is_idle() && routes_->is_primary) timeout = std::min(timeout, LockGate::kTick);
   return timeout;

@@ -26,6 +26,11 @@ def step(owner: Server, coordinator: str, name: str, lock: int, number: int, *co
         return link.pipeline([("CLUSTER", "ROUTER", "HELLO"), ("MULTI",), opening, *commands, ("EXEC",)])[-1]
 
 
+def steps_at(server: Server) -> int:
+    """A decider's questions count too."""
+    return int(server.info("commandstats")["cmdstat_exec"].split(",")[0].removeprefix("calls="))
+
+
 def counter(server: Server, name: str) -> int:
     return int(server.info("guccho")[name])
 

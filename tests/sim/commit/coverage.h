@@ -36,6 +36,14 @@ enum class Path : uint8_t {
   kUnknownAfterLoss,
   kAdministrator,
   kUnknownWithoutLoss,
+  kCommittedAtOnce,
+  kPermitRefused,
+  kUntimelyStep,
+  kRepliesFromRecord,
+  kMemberWaits,
+  kSharedCommit,
+  kLatecomer,
+  kBatchSplit,
 };
 
 struct Goal {
@@ -73,6 +81,14 @@ inline constexpr std::array kGoals = {
     Goal{"unknown after loss", 50},
     Goal{"administrator", 10},
     Goal{"unknown without loss", 0},
+    Goal{"committed at once", 1000},
+    Goal{"permit refused", 200},
+    Goal{"untimely step", 100},
+    Goal{"replies from record", 20},
+    Goal{"member waits", 2000},
+    Goal{"shared commit", 500},
+    Goal{"latecomer", 100},
+    Goal{"batch split", 200},
 };
 
 using Coverage = std::array<uint64_t, kGoals.size()>;

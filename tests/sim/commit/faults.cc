@@ -1,4 +1,4 @@
-// Kills, pauses, splits, failovers, cuts, moves and losses.
+// Kills, pauses, splits, failovers, cuts, moves, losses and wrong clocks.
 #include "tests/sim/commit/faults.h"
 
 #include "tests/sim/commit/moves.h"
@@ -122,7 +122,16 @@ void watch_plot(World& world, const Plot& plot) {
 void plan_many_faults(World& world) {
   world.has_faults = true;
   world.set_mishaps(uint64_t{30} << world.rng().below(6));
-  for (uint64_t n = 2 + world.rng().below(4); n > 0; --n) world.coordinators.emplace_back(world);
+  for (uint64_t n = 2 + world.rng().below(3); n > 0; --n) {
+    const bool is_crowd = world.one_in(16);
+    world.coordinators.emplace_back(world, is_crowd ? 12 : (world.one_in(4) ? 4 : 1), is_crowd);
+  }
+  for (uint64_t n = world.rng().below(4); n > 0; --n) {
+    Host& host =
+        world.one_in(2) ? world.any_of(world.coordinators) : static_cast<Host&>(world.any_of(world.shards).primary());
+    world.after(world.up_to(15s),
+                [&world, &host] { host.clock_offset = std::chrono::floor<Millis>(world.up_to(6s)) - 3s; });
+  }
   const bool loses = world.one_in(5);
   const uint64_t rarity = uint64_t{6} << world.rng().below(4);
   world.on_step = [&world, loses, rarity](Coordinator& coordinator, Node& node, Step::Kind kind) {
@@ -143,7 +152,7 @@ void plan_many_faults(World& world) {
 
 void plan_single_fault(World& world) {
   const Plot& plot = world.any_of(kPlots);
-  world.coordinators.emplace_back(world);
+  world.coordinators.emplace_back(world, 1);
   world.on_step = [&world, &plot, steps = 1 + world.rng().below(30)](Coordinator& coordinator, Node& node,
                                                                      Step::Kind) mutable {
     if (!world.has_clients || --steps != 0) return;

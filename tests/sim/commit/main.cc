@@ -32,6 +32,7 @@ void run_round(World& world) {
 std::set<std::string_view> play(uint64_t seed, Coverage& coverage) {
   World world(seed, coverage);
   check_guards(world);
+  if (seed % 100 == 1) check_scheduling(world);
   // A time that was never set must not look recent.
   run_for(world, 1h);
   const Instant start = world.now();

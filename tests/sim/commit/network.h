@@ -16,8 +16,9 @@ struct Host {
   uint64_t boot = 0;
   Instant paused_until{};
   Instant split_until{};  // Until then it reaches only the hosts that are split off too.
+  Millis clock_offset{0};
 
-  void kill() { *this = {.is_up = false, .boot = boot + 1}; }
+  void kill() { *this = {.is_up = false, .boot = boot + 1, .clock_offset = clock_offset}; }
 };
 
 struct Reply {
@@ -27,6 +28,9 @@ struct Reply {
   int64_t sum = 0;
   size_t postings = 0;
   std::vector<locks::LockId> prepares = {};
+  uint64_t permit = 0;
+  UnixMillis time = {};
+  std::string logged_replies = {};
 
   bool is_yes() const { return kind == Kind::kYes; }
 };
@@ -50,6 +54,9 @@ class Network {
   auto& any_of(auto& items) { return items[rng_.below(items.size())]; }
 
   Instant now() const { return events_.now(); }
+  UnixMillis wall_clock(const Host& host) const {
+    return UnixMillis(std::chrono::floor<Millis>(now().time_since_epoch()) + host.clock_offset);
+  }
   void run_event() { events_.pop()(); }
   void after(Micros time, Event event) { events_.push(now() + time, std::move(event)); }
   // The event waits while the host is paused, and is dropped if the host is killed.

@@ -1,6 +1,8 @@
 // Drives Participant and LockTable as a primary's workers do.
 #include "tests/sim/commit/owner.h"
 
+#include <fmt/core.h>
+
 #include "tests/sim/commit/world.h"
 
 namespace guccho::sim::commit {
@@ -40,23 +42,46 @@ void serve_lock(World& world, Node& node, const NodeId& coordinator, const locks
   if (store.participant.lineage() == 0 && writes)
     carry_out(world, node,
               {.record = locks::CommitRecord{.kind = locks::CommitRecord::Kind::kLineage, .id = world.rng().next()}});
-  reply_safely(node, respond, {.kind = Reply::Kind::kYes, .lineage = store.participant.lineage()});
+  reply_safely(node, respond,
+               {.kind = Reply::Kind::kYes,
+                .lineage = store.participant.lineage(),
+                .permit = writes ? store.participant.give_permit(world.rng().next()) : 0,
+                .time = world.wall_clock(node)});
+}
+
+bool lock_at_once(World& world, Node& node, const Step& step, const Step::AtOnce& asked) {
+  Store& store = *node.store;
+  const Instant now = world.now();
+  if (!locks::is_timely(asked.clock, world.wall_clock(node))) return world.count(Path::kUntimelyStep), false;
+  world.check(std::chrono::abs(asked.clock - world.wall_clock(node) + 490ms) <= 510ms, "own_clock");
+  const locks::Request request{.kind = locks::Request::Kind::kTryLock, .waiter = {step.lock}, .slots = asked.slots};
+  if (!may_lock(world, node, asked.slots) || store.table.admit(request, now) != locks::Verdict::kGo) return false;
+  if (step.kind == Step::Kind::kDecide && !store.participant.honours(asked.known.permit, asked.known.lineage))
+    return world.count(Path::kPermitRefused), false;
+  return store.table.add(step.lock,
+                         {.coordinator = asked.coordinator, .slots = asked.slots, .since = now, .confirmed = now});
+}
+
+void read_accounts(Store& store, std::span<const Slot> slots, Reply& reply) {
+  for (const Slot slot : slots) {
+    reply.postings += store.accounts[slot].size();
+    for (const Posting& posting : store.accounts[slot]) reply.sum += posting.amount;
+  }
 }
 
 Reply serve_step(World& world, Node& node, const Step& step) {
   Store& store = *node.store;
+  if (step.at_once && !lock_at_once(world, node, step, *step.at_once)) return {Reply::Kind::kNo};
   if (!store.participant.begin_step(step.lock, step.number, world.now())) {
     if (store.table.find(step.lock) != nullptr) world.count(Path::kMissingStep);
     return {Reply::Kind::kNo};
   }
+  Reply reply{.kind = Reply::Kind::kYes};
+  if (step.at_once) read_accounts(store, step.at_once->slots, reply);
   for (const Posting& posting : step.writes) store.write_tentatively(step.lock, posting);
-  Reply reply{.kind = Reply::Kind::kYes, .lineage = store.participant.lineage()};
   switch (step.kind) {
     case Step::Kind::kRun:
-      for (const Slot slot : step.slots) {
-        reply.postings += store.accounts[slot].size();
-        for (const Posting& posting : store.accounts[slot]) reply.sum += posting.amount;
-      }
+      read_accounts(store, step.slots, reply);
       break;
     case Step::Kind::kExtend: {
       const locks::Request request{
@@ -75,7 +100,10 @@ Reply serve_step(World& world, Node& node, const Step& step) {
       carry_out(world, node, store.participant.prepare(step.lock, step.decider, store.buffer_of(step.lock)));
       break;
     case Step::Kind::kDecide:
-      carry_out(world, node, store.participant.decide(step.lock, step.slots));
+      step.on_decision();
+      world.sums_at_decision[step.lock] = reply.sum;
+      carry_out(world, node,
+                store.participant.decide(step.lock, step.slots, step.at_once ? print_replies(reply.sum) : ""));
       Shard::when_safe(node, [&world, id = step.lock] { world.safe_commits.insert(id); });
       break;
   }
@@ -83,6 +111,10 @@ Reply serve_step(World& world, Node& node, const Step& step) {
 }
 
 }  // namespace
+
+std::string print_replies(int64_t sum) {
+  return fmt::format("*2\r\n:{}\r\n*1\r\n$4\r\nPING\r\n", sum);
+}
 
 void wake_waiters(World& world, Node& node) {
   for (const locks::Waiter& waiter : node.store->table.take_woken()) {
@@ -130,13 +162,16 @@ Call ask_call(World& world, const locks::Decider& decider) {
   const auto serve = [&world, &node, decider](const Respond& respond) {
     if (!node.leads) return;
     const locks::Decision decision = node.store->participant.decision_of(decider);
-    if (decision == locks::Decision::kCommitted) return reply_safely(node, respond, {Reply::Kind::kYes});
+    if (decision == locks::Decision::kCommitted) {
+      const std::string& replies = node.store->participant.decisions().at(decider.lock).replies;
+      return reply_safely(node, respond, {.kind = Reply::Kind::kYes, .logged_replies = replies});
+    }
     if (decision == locks::Decision::kUnknown) {
       // A replaced primary may lack the lineage that its successor has drawn.
       log_probe(node);
       return reply_safely(node, respond, {Reply::Kind::kUnknown});
     }
-    carry_out(world, node, locks::Participant::abort(decider));
+    carry_out(world, node, node.store->participant.abort(decider));
     Shard::when_safe(
         node, [&world, decider] { world.check(!world.lost_lineages.contains(decider.lineage), "no_false_abort"); });
     reply_safely(node, respond, {Reply::Kind::kNo});

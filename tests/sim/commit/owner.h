@@ -1,6 +1,7 @@
 // The requests that an owner serves. Each function that returns a Call only builds the request.
 #pragma once
 
+#include "node/locks/known_owners.h"
 #include "tests/sim/commit/shard.h"
 
 namespace guccho::sim::commit {
@@ -13,7 +14,20 @@ struct Step {
   std::vector<Slot> slots = {};  // kRun reads them, kExtend locks them, and kDecide records them as the owners.
   Postings writes = {};
   locks::Decider decider = {};
+
+  // The step first tries the lock of these slots, and reads them.
+  struct AtOnce {
+    NodeId coordinator;
+    std::vector<Slot> slots;
+    locks::KnownOwner known;
+    UnixMillis clock;
+  };
+  std::optional<AtOnce> at_once = {};
+  Event on_decision = [] {};
 };
+
+// What a decider logs of its replies. It ends like a whole command.
+std::string print_replies(int64_t sum);
 
 // The request's client is the ID of the lock.
 Call lock_call(World& world, Node& node, const NodeId& coordinator, const locks::Request& request, bool writes);

@@ -7,7 +7,10 @@ namespace guccho::sim::commit {
 
 Shard::Shard(World& world, size_t replicas)
     : id(world.rng().node_id()), nodes(1 + replicas), world_(world), primary_(&nodes.front()) {
-  for (Node& node : nodes) node.shard = this;
+  for (Node& node : nodes) {
+    node.id = world.rng().node_id();
+    node.shard = this;
+  }
   primary_->leads = true;
 }
 

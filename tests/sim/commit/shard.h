@@ -12,6 +12,7 @@ struct World;
 class Shard;
 
 struct Node : Host {
+  NodeId id;
   Shard* shard = nullptr;
   std::unique_ptr<Store> store = std::make_unique<Store>();
   bool leads = false;     // It acts as a primary, though it may have been replaced.

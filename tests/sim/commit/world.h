@@ -10,6 +10,10 @@
 //   settles         After the faults, no lock and no decision stays, even if dead coordinators stay dead.
 //   prompt          After a single fault, locks and decisions end within the time that the rules promise.
 //   patient         A coordinator that is only slow keeps its locks.
+//   true_replies    A coordinator that has lost the reply to a decision at once learns the decider's replies.
+//   own_clock       A step at once runs at a time that is at most 20 ms ahead of its owner's clock, and 1 s behind it.
+//   own_slots       A batch waits only briefly for a slot that not all its members need.
+//   in_order        The transactions of a crowd begin in the order of their arrival.
 //
 // The first two spare the earlier transactions of a shard that lost acknowledged writes. The third ends at such a loss.
 #pragma once
@@ -23,6 +27,8 @@ namespace guccho::sim::commit {
 
 struct Transaction {
   Postings postings;
+  std::vector<Slot> slots;
+  bool knows_commands = false;  // it can commit at once
   std::set<const Shard*> shards;
   locks::Decision told = locks::Decision::kUnknown;
   bool is_spared = false;
@@ -60,6 +66,7 @@ struct World : Network {
 
   std::deque<Transaction> transactions;
   std::set<locks::LockId> safe_commits;
+  std::map<locks::LockId, int64_t> sums_at_decision;
   std::set<uint64_t> lost_lineages;
   uint64_t aborts = 0;
   std::set<std::string_view> broken;

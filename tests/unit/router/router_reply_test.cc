@@ -10,45 +10,50 @@ namespace {
 
 struct ReplyCase {
   std::string reply;
-  RefusalKind kind;
+  Fault fault;
   std::string host;
   uint16_t port = 0;
 };
 
 TEST(RouterReply, TellsRefusalsFromAnswers) {
   const ReplyCase cases[] = {
-      {"+OK\r\n", RefusalKind::kNone, ""},
-      {"$5\r\nMOVED\r\n", RefusalKind::kNone, ""},
-      {"-ERR value is not an integer or out of range\r\n", RefusalKind::kNone, ""},
-      {"-NOREPLICAS Not enough good replicas to write.\r\n", RefusalKind::kNone, ""},
-      {"-UNCERTAIN anything\r\n", RefusalKind::kNone, ""},
-      {"-MOVEDX 1 a:1\r\n", RefusalKind::kNone, ""},
-      {"-\r\n", RefusalKind::kNone, ""},
-      {"-MOVED 3999 127.0.0.1:6381\r\n", RefusalKind::kMoved, "127.0.0.1", 6381},
-      {"-ASK 3999 127.0.0.1:6381\r\n", RefusalKind::kAsk, "127.0.0.1", 6381},
-      {"-MOVED 3999 ::1:6381\r\n", RefusalKind::kMoved, "::1", 6381},
-      {"-MOVED 3999 node.example:7\r\n", RefusalKind::kMoved, "node.example", 7},
-      {"-MOVED 3999 :6381\r\n", RefusalKind::kMoved, "", 6381},
-      {"-CLUSTERDOWN The cluster is down\r\n", RefusalKind::kNotNow, ""},
-      {"-CLUSTERDOWN Hash slot not served\r\n", RefusalKind::kNotNow, ""},
-      {"-LOADING Redis is loading the dataset in memory\r\n", RefusalKind::kNotNow, ""},
-      {"-MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.\r\n", RefusalKind::kNotNow, ""},
-      {"-READONLY You can't write against a read only replica.\r\n", RefusalKind::kNotNow, ""},
-      {"-TRYAGAIN Multiple keys request during rehashing of slot\r\n", RefusalKind::kNotNow, ""},
+      {"+OK\r\n", Fault::kNone, ""},
+      {"$5\r\nMOVED\r\n", Fault::kNone, ""},
+      {"-ERR value is not an integer or out of range\r\n", Fault::kGeneric, ""},
+      {"-NOREPLICAS Not enough good replicas to write.\r\n", Fault::kOther, ""},
+      {"-UNCERTAIN anything\r\n", Fault::kUncertain, ""},
+      {"-MOVEDX 1 a:1\r\n", Fault::kOther, ""},
+      {"-\r\n", Fault::kOther, ""},
+      {"-MOVED 3999 127.0.0.1:6381\r\n", Fault::kMoved, "127.0.0.1", 6381},
+      {"-ASK 3999 127.0.0.1:6381\r\n", Fault::kAsk, "127.0.0.1", 6381},
+      {"-MOVED 3999 ::1:6381\r\n", Fault::kMoved, "::1", 6381},
+      {"-MOVED 3999 node.example:7\r\n", Fault::kMoved, "node.example", 7},
+      {"-MOVED 3999 :6381\r\n", Fault::kMoved, "", 6381},
+      {"-CLUSTERDOWN The cluster is down\r\n", Fault::kClusterDown, ""},
+      {"-CLUSTERDOWN Hash slot not served\r\n", Fault::kClusterDown, ""},
+      {"-LOADING Redis is loading the dataset in memory\r\n", Fault::kLoading, ""},
+      {"-MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.\r\n", Fault::kNotNow, ""},
+      {"-READONLY You can't write against a read only replica.\r\n", Fault::kNotNow, ""},
+      {"-TRYAGAIN Multiple keys request during rehashing of slot\r\n", Fault::kKeysMoving, ""},
+      {"-TRYAGAIN A transaction over several primaries holds slot 7\r\n", Fault::kSlotLocked, ""},
+      {"-TRYAGAIN A transaction over several primaries holds slot 7. It is in doubt: x\r\n", Fault::kInDoubt, ""},
+      {"-TRYAGAIN Another transaction over several primaries has the slots. It is in doubt: x\r\n", Fault::kInDoubt, ""},
+      {"-BUSYKEY Target key name already exists.\r\n", Fault::kKeyExists, ""},
+      {std::string(kReplyTooLarge), Fault::kReplyTooLarge, ""},
       // Redirections that cannot be understood were still not executed.
-      {"-MOVED\r\n", RefusalKind::kNotNow, ""},
-      {"-MOVED 3999\r\n", RefusalKind::kNotNow, ""},
-      {"-MOVED 127.0.0.1:6381\r\n", RefusalKind::kNotNow, ""},
-      {"-MOVED 3999 127.0.0.1\r\n", RefusalKind::kNotNow, ""},
-      {"-MOVED 3999 127.0.0.1:\r\n", RefusalKind::kNotNow, ""},
-      {"-MOVED 3999 127.0.0.1:0\r\n", RefusalKind::kNotNow, ""},
-      {"-MOVED 3999 127.0.0.1:70000\r\n", RefusalKind::kNotNow, ""},
-      {"-ASK 3999 127.0.0.1:63x\r\n", RefusalKind::kNotNow, ""},
+      {"-MOVED\r\n", Fault::kMoved, ""},
+      {"-MOVED 3999\r\n", Fault::kMoved, ""},
+      {"-MOVED 127.0.0.1:6381\r\n", Fault::kMoved, ""},
+      {"-MOVED 3999 127.0.0.1\r\n", Fault::kMoved, ""},
+      {"-MOVED 3999 127.0.0.1:\r\n", Fault::kMoved, ""},
+      {"-MOVED 3999 127.0.0.1:0\r\n", Fault::kMoved, ""},
+      {"-MOVED 3999 127.0.0.1:70000\r\n", Fault::kMoved, ""},
+      {"-ASK 3999 127.0.0.1:63x\r\n", Fault::kAsk, ""},
   };
   for (const ReplyCase& c : cases) {
-    const RefusalReply r = read_refusal(c.reply);
-    EXPECT_EQ(r.kind, c.kind) << c.reply;
-    if (c.port == 0) continue;
+    EXPECT_EQ(fault_of(c.reply), c.fault) << c.reply;
+    if (!is_redirection(c.fault)) continue;
+    const Redirection r = redirection_in(c.reply).value_or(Redirection());
     EXPECT_EQ(r.host, c.host) << c.reply;
     EXPECT_EQ(r.port, c.port) << c.reply;
   }
@@ -82,7 +87,7 @@ TEST(RouterReply, FindsTheNamedNodeByAnyOfItsAddresses) {
   view.nodes[2].client.port = 30002;
 
   const auto named = [&](std::string_view host, uint16_t port, const cluster::NodeView* asked = nullptr) {
-    const cluster::NodeView* node = named_node(view, {.kind = RefusalKind::kMoved, .host = host, .port = port}, asked);
+    const cluster::NodeView* node = named_node(view, {.host = host, .port = port}, asked);
     return node == nullptr ? -1 : static_cast<int>(node - view.nodes.data());
   };
   EXPECT_EQ(named("10.0.0.1", 6379), 0);

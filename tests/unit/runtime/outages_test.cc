@@ -26,7 +26,9 @@ class OutagesTest : public testing::Test {
     ++view_.version;
     outages_.observe(view_, at(millis));
   }
-  void refuse(std::string_view reply, int millis) { outages_.note_refusal(view_.nodes[1].id, reply, at(millis)); }
+  void refuse(std::string_view reply, int millis) {
+    outages_.note_refusal(view_.nodes[1].id, fault_of(std::string(reply) + "\r\n"), at(millis));
+  }
   bool is_given_up(int millis) const { return outages_.has_lasted(view_, Slot(7), Millis(1500), at(millis)); }
 
  private:

@@ -97,7 +97,7 @@ std::optional<std::string> Copies::run(const commands::CommandSpec& spec, std::s
     scratch_.caller.resp = version;
     std::string reply = scratch_.run(args);
     if (is_blind && !reply.starts_with('-')) known_[std::string(args[1])].clear();
-    if (!reply.starts_with("-OOM")) return reply;
+    if (!lacks_memory(fault_of(reply))) return reply;
   }
   for (const commands::KeyPosition& key : keys_) {
     if (const auto found = known_.find(args[key.index]); found != known_.end()) known_.erase(found);

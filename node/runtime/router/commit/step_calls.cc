@@ -27,13 +27,14 @@ Call step_at_node(const Job& job, const NodeId& node, commands::Part::Step step,
   return call;
 }
 
-Call question_to(const Job& job, const locks::Decider& decider) {
+Call question_to(const Job& job, const locks::Decider& decider, std::string_view option) {
   const cluster::NodeView* node = primary_for(job.view(), decider);
   return step_at_node(job, node != nullptr ? node->id : NodeId(), commands::Part::Step::kAsk, decider.lock,
-                      locks::print_decider(decider));
+                      locks::print_decider(decider).append(option));
 }
 
 std::optional<locks::Decision> decision_in(const Call& question) {
+  if (question.ok() && question.reply.starts_with('*')) return locks::Decision::kCommitted;  // see Part::kWithReplies
   if (!question.ok() || !question.reply.starts_with(':')) return std::nullopt;
   const int64_t number = resp::integer_of(question.reply);
   if (number < 0 || number > std::to_underlying(locks::Decision::kUnknown)) return std::nullopt;

@@ -15,7 +15,7 @@ Call step_at_node(const Job& job, const NodeId& node, commands::Part::Step step,
                   std::string detail = {});
 
 // For Job::at_node(), to the present primary of the decider's shard.
-Call question_to(const Job& job, const locks::Decider& decider);
+Call question_to(const Job& job, const locks::Decider& decider, std::string_view option = "");
 // Nullopt: the call got no answer.
 std::optional<locks::Decision> decision_in(const Call& question);
 

@@ -30,9 +30,9 @@ void ask_older_nodes(const Job& job, std::span<Call> calls, const std::string& r
 }  // namespace
 
 Steps list_channels(Job& job) {
-  const std::string own = job.run_here(*job.spec, job.args);
+  const std::string own = job.run_here(*job.command().spec, job.command().args);
   if (own.starts_with('-')) co_return job.answer(own);
-  std::vector<Call> calls = for_other_nodes(job, job.request);
+  std::vector<Call> calls = for_other_nodes(job, job.command().request);
   co_await job.at_nodes(calls, kNodePatience);
   calls.push_back({.reply = own});
   std::set<std::string_view> channels;
@@ -45,15 +45,15 @@ Steps list_channels(Job& job) {
 }
 
 Steps count_subscribers(Job& job) {
-  std::vector<Call> calls = for_other_nodes(job, job.request);
+  std::vector<Call> calls = for_other_nodes(job, job.command().request);
   co_await job.at_nodes(calls, kNodePatience);
-  calls.push_back({.reply = job.run_here(*job.spec, job.args)});
+  calls.push_back({.reply = job.run_here(*job.command().spec, job.command().args)});
   std::vector<resp::Elements> answers;
   for (const Call& call : calls) answers.emplace_back(call.reply);
   resp::Buffer out;
   resp::ReplyWriter reply(out, job.client->resp);
   reply.array(answers.back().left());
-  for (const std::string_view channel : std::span(job.args).subspan(2)) {
+  for (const std::string_view channel : std::span(job.command().args).subspan(2)) {
     int64_t count = 0;
     for (resp::Elements& answer : answers) {
       answer.next();
@@ -68,7 +68,7 @@ Steps count_subscribers(Job& job) {
 // A pattern counts once, wherever its subscribers are. Another server only tells how many it has.
 Steps count_patterns(Job& job) {
   std::vector<Call> calls = for_other_nodes(job, encode({"CLUSTER", "ROUTER", "PATTERNS"}));
-  ask_older_nodes(job, calls, job.request);
+  ask_older_nodes(job, calls, job.command().request);
   co_await job.at_nodes(calls, kNodePatience);
   const std::vector<std::string> own = job.worker.node().channels.pattern_names();
   std::set<std::string_view> patterns(own.begin(), own.end());
@@ -81,10 +81,10 @@ Steps count_patterns(Job& job) {
 }
 
 Steps spublish(Job& job) {
-  std::vector<Call> counts = for_other_nodes(job, encode({"PUBSUB", "SHARDNUMSUB", job.args[1]}));
+  std::vector<Call> counts = for_other_nodes(job, encode({"PUBSUB", "SHARDNUMSUB", job.command().args[1]}));
   co_await job.at_nodes(counts, kNodePatience);
-  const auto here = static_cast<int64_t>(job.worker.node().channels.subscribers(true, job.args[1]));
-  Call call = job.call_of_command(job.slot);
+  const auto here = static_cast<int64_t>(job.worker.node().channels.subscribers(true, job.command().args[1]));
+  Call call = job.call_of_command(job.command().slot);
   co_await job.at_owner(call);
   call.ok() ? job.answer_integer(here + sum_of_counts(counts)) : job.answer(call);
 }
@@ -104,10 +104,10 @@ Steps publish_at_member(Job& job) {
 // For a node that lacks the subscriptions of some peer. It asks before the message leaves, since a subscriber may go as
 // soon as it has it.
 Steps count_receivers(Job& job, CountedReceivers& counted) {
-  std::vector<Call> calls = for_other_nodes(job, encode({"CLUSTER", "ROUTER", "RECEIVERS", job.args[1]}));
-  ask_older_nodes(job, calls, encode({"PUBSUB", "NUMSUB", job.args[1]}));
+  std::vector<Call> calls = for_other_nodes(job, encode({"CLUSTER", "ROUTER", "RECEIVERS", job.command().args[1]}));
+  ask_older_nodes(job, calls, encode({"PUBSUB", "NUMSUB", job.command().args[1]}));
   co_await job.at_nodes(calls, kNodePatience);
-  counted = {job.client->id, job.args[1], static_cast<uint64_t>(sum_of_counts(calls))};
+  counted = {job.client->id, job.command().args[1], static_cast<uint64_t>(sum_of_counts(calls))};
   job.proceed();
   counted = {};
 }

@@ -41,7 +41,7 @@ bool names_clients_here(const Connection& c, const commands::CommandSpec& spec,
 
 // A node that does not answer serves no clients.
 Steps list_clients(Job& job) {
-  std::vector<Call> calls = for_other_nodes(job, job.request);
+  std::vector<Call> calls = for_other_nodes(job, job.command().request);
   co_await others_then_here(job, calls, kNodePatience);
   if (!calls.back().ok()) co_return job.answer(calls.back().reply);
   std::string text(resp::text_of(calls.back().reply));
@@ -58,13 +58,13 @@ Steps list_clients(Job& job) {
 }
 
 Steps end_clients(Job& job) {
-  std::vector<Call> calls = for_other_nodes(job, job.request);
+  std::vector<Call> calls = for_other_nodes(job, job.command().request);
   co_await others_then_here(job, calls, std::nullopt);
   // CLIENT KILL with an address alone fails at all nodes but the client's.
   const auto killed = std::ranges::find(calls, "+OK\r\n", &Call::reply);
   if (killed != calls.end()) co_return job.answer(killed->reply);
   if (std::ranges::none_of(calls, &Call::ok)) co_return job.answer(calls.back().reply);
-  std::erase_if(calls, [](const Call& call) { return call.reply.starts_with("-ERR No such user"); });
+  std::erase_if(calls, [](const Call& call) { return call.fault == Fault::kNoSuchUser; });
   int64_t count = 0;
   for (const Call& call : calls) count += resp::integer_of(call.reply);
   answer_for_nodes(job, calls, false, ":" + std::to_string(count) + "\r\n");

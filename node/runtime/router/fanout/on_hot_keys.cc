@@ -63,7 +63,7 @@ hotkeys::Ranking joined_keys(const FieldOfNodes& field, hotkeys::Measure measure
 }
 
 void answer_joined(Job& job, std::span<const FieldOfNodes> fields, size_t count, std::span<const Call> calls) {
-  const bool is_top = job.spec->fanout == commands::Fanout::kTopKeys;
+  const bool is_top = job.command().spec->fanout == commands::Fanout::kTopKeys;
   const std::string missed = missed_nodes(job, calls, true);
   resp::Buffer out;
   resp::ReplyWriter reply(out, job.client->resp);
@@ -73,7 +73,8 @@ void answer_joined(Job& job, std::span<const FieldOfNodes> fields, size_t count,
     reply.bulk(field.name);
     const auto* const measure = std::ranges::find(hotkeys::kMeasures, field.name, hotkeys::field_of);
     if (measure != hotkeys::kMeasures.end()) {
-      commands::write_ranking(reply, joined_keys(field, *measure, is_top), count, *job.spec, job.client->user.get());
+      commands::write_ranking(reply, joined_keys(field, *measure, is_top), count, *job.command().spec,
+                              job.client->user.get());
     } else if (field.values.front().starts_with('*')) {
       commands::write_selected_slots(reply, joined_slots(field));
     } else {
@@ -90,7 +91,7 @@ void answer_joined(Job& job, std::span<const FieldOfNodes> fields, size_t count,
 }  // namespace
 
 Steps hot_key_session(Job& job) {
-  std::vector<Call> calls = for_all_nodes(job, job.request);
+  std::vector<Call> calls = for_all_nodes(job, job.command().request);
   co_await job.at_nodes(calls, kNodePatience);
   std::vector<FieldOfNodes> fields = {{.name = "count"}};
   for (const Call& call : calls) collect_fields(fields, resp::Elements(call.reply).next());
@@ -106,7 +107,7 @@ Steps hot_key_session(Job& job) {
 }
 
 Steps top_keys(Job& job) {
-  const Result<size_t> count = commands::count_of_top_keys(job.args);
+  const Result<size_t> count = commands::count_of_top_keys(job.command().args);
   if (!count) co_return job.fail(count.error().text);
   const std::string request = encode({"HOTKEYS", "TOP", "COUNT", std::to_string(hotkeys::kMostListed)});
   std::vector<Call> calls = for_all_nodes(job, request);

@@ -65,12 +65,12 @@ void show_as_reader(metrics::Snapshot& snapshot, const Job& job) {
 
 // Clients ask it to learn whether the server is up. So it never fails: the totals lack a node that does not answer.
 Steps info(Job& job) {
-  const auto sections = std::span(job.args).subspan(1);
+  const auto sections = std::span(job.command().args).subspan(1);
   std::vector<Call> calls;
   if (sections.empty() || !std::ranges::all_of(sections, is_section_of_this_node)) {
-    calls = for_other_nodes(job, job.request);
+    calls = for_other_nodes(job, job.command().request);
     calls.push_back(
-        {.message = {.request = job.request}, .purpose = Purpose::kQuestions, .node = job.view().self().id});
+        {.message = {.request = job.command().request}, .purpose = Purpose::kQuestions, .node = job.view().self().id});
   }
   co_await job.at_nodes(calls, kNodePatience);
   NodeInfos infos;
@@ -102,7 +102,7 @@ Steps info(Job& job) {
 
 // Without replicas, since a client would connect to their cluster ports.
 Steps role(Job& job) {
-  const std::string own = job.run_here(*job.spec, job.args);
+  const std::string own = job.run_here(*job.command().spec, job.command().args);
   resp::Elements parts(own);
   const std::string_view name = parts.next();
   co_return job.answer(fmt::format("*3\r\n{}{}*0\r\n", name, parts.next()));

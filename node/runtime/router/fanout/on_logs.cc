@@ -68,13 +68,14 @@ void write_denial(resp::ReplyWriter& reply, std::string_view entry) {
 
 // For a command that this node has accepted. -1 becomes the largest number.
 size_t entries_asked_for(const Job& job) {
-  return job.args.size() > 2 ? static_cast<size_t>(commands::parse_integer(job.args[2]).value_or(0)) : kDefaultEntries;
+  return job.command().args.size() > 2 ? static_cast<size_t>(commands::parse_integer(job.command().args[2]).value_or(0))
+                                       : kDefaultEntries;
 }
 
 }  // namespace
 
 Steps read_command_log(Job& job) {
-  std::vector<Call> calls = for_other_nodes(job, job.request);
+  std::vector<Call> calls = for_other_nodes(job, job.command().request);
   co_await others_then_here(job, calls, kNodePatience);
   if (!calls.back().ok()) co_return job.answer(calls.back().reply);
   std::vector<std::string_view> entries = commands_of_clients(job, calls);
@@ -87,21 +88,21 @@ Steps read_command_log(Job& job) {
 
 // It reads the entries, so that it leaves out the same ones as GET.
 Steps count_command_log(Job& job) {
-  const std::string own = job.run_here(*job.spec, job.args);
+  const std::string own = job.run_here(*job.command().spec, job.command().args);
   if (own.starts_with('-')) co_return job.answer(own);
-  std::vector<std::string_view> words = {job.args[0], "GET", "-1"};
-  words.insert(words.end(), job.args.begin() + 2, job.args.end());
+  std::vector<std::string_view> words = {job.command().args[0], "GET", "-1"};
+  words.insert(words.end(), job.command().args.begin() + 2, job.command().args.end());
   std::vector<Call> calls = for_all_nodes(job, encode(words));
   co_await job.at_nodes(calls, kNodePatience);
   job.answer_integer(std::ssize(commands_of_clients(job, calls)));
 }
 
 Steps acl_log(Job& job) {
-  if (job.args.size() == 3 && commands::equals_ignore_case("reset", job.args[2])) {
+  if (job.command().args.size() == 3 && commands::equals_ignore_case("reset", job.command().args[2])) {
     co_await order(job);
     co_return;
   }
-  std::vector<Call> calls = for_other_nodes(job, job.request);
+  std::vector<Call> calls = for_other_nodes(job, job.command().request);
   co_await others_then_here(job, calls, kNodePatience);
   if (!calls.back().ok()) co_return job.answer(calls.back().reply);
   std::vector<std::string_view> entries;

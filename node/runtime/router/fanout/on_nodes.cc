@@ -14,7 +14,7 @@ namespace {
 Steps run_in_section(Job& job, Call& call) {
   // The section runs it only while the client is there, and so long this job is.
   job.uses.section_jobs.request({.client_id = job.client->id, .run = [&](Connection&) {
-                                   call.reply = job.run_here(*job.spec, job.args);
+                                   call.reply = job.run_here(*job.command().spec, job.command().args);
                                    call.state = Call::State::kDone;
                                    job.worker.post([&jobs = job.jobs] { jobs.wake_sleepers(); });
                                  }});
@@ -41,9 +41,10 @@ std::vector<Call> for_all_nodes(const Job& job, const std::string& request) {
 // This node comes last, since the command may change its password for the others, or end the client and so the job.
 Steps others_then_here(Job& job, std::vector<Call>& calls, std::optional<Millis> patience) {
   co_await job.at_nodes(calls, patience);
-  Call here{.message = {.request = job.request}, .purpose = Purpose::kQuestions, .node = job.view().self().id};
-  here.alone = job.spec->has(commands::kWritesFile);
-  if (job.spec->where == commands::Where::kExclusive) {
+  Call here{
+      .message = {.request = job.command().request}, .purpose = Purpose::kQuestions, .node = job.view().self().id};
+  here.alone = job.command().spec->has(commands::kWritesFile);
+  if (job.command().spec->where == commands::Where::kExclusive) {
     co_await run_in_section(job, here);
   } else {
     co_await job.at_node(here, std::nullopt);
@@ -74,17 +75,17 @@ void answer_order(Job& job, std::span<const Call> calls, bool all) {
 }
 
 Steps order(Job& job) {
-  std::vector<Call> calls = for_other_nodes(job, job.request);
+  std::vector<Call> calls = for_other_nodes(job, job.command().request);
   // Other clients' questions must not wait behind a file that is being written.
-  for (Call& call : calls) call.alone = job.spec->has(commands::kWritesFile);
+  for (Call& call : calls) call.alone = job.command().spec->has(commands::kWritesFile);
   co_await others_then_here(job, calls, std::nullopt);
   // A failed node may come back with the users that it had.
-  answer_order(job, calls, job.spec->has(commands::kNeedsFailedNodes));
+  answer_order(job, calls, job.command().spec->has(commands::kNeedsFailedNodes));
 }
 
 // A backup job waits until it changes, so it is the time of the oldest file.
 Steps lastsave(Job& job) {
-  std::vector<Call> calls = for_other_nodes(job, job.request);
+  std::vector<Call> calls = for_other_nodes(job, job.command().request);
   co_await others_then_here(job, calls, job.worker.config().router_max_wait + kNodePatience);
   if (const std::string missed = missed_nodes(job, calls, false); !missed.empty()) {
     co_return job.fail("ERR The time of the last save is not known of " + missed);

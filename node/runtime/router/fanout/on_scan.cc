@@ -67,7 +67,7 @@ Steps read_open_slot(Job& job, Walk& walk, Call& call) {
 Steps read_page(Job& job, Walk& walk) {
   const std::string cursor = std::to_string(walk.cursor);
   walk.request[1] = cursor;
-  Call call{.message = {.request = encode(walk.request)}, .route = Route(walk.slot()), .stops_at = "-ASK"};
+  Call call{.message = {.request = encode(walk.request)}, .route = Route(walk.slot()), .stops_at = Fault::kAsk};
   job.renew_deadline();
   co_await job.at_owner(call);
   if (call.state == Call::State::kRefused) {
@@ -101,14 +101,15 @@ Steps ask_each_for_keys(Job& job, Walk& walk) {
 Steps scan(Job& job) {
   // A page that ends with a node's slots goes on at the next node, so that few keys need one call as on one server.
   constexpr int kMostPages = 16;
-  const std::optional<uint64_t> cursor = commands::parse_cursor(job.args[1]);
+  const std::optional<uint64_t> cursor = commands::parse_cursor(job.command().args[1]);
   if (!cursor) co_return job.fail("ERR invalid cursor");
-  Walk walk{.request = job.args, .cursor = *cursor};
+  Walk walk{.request = job.command().args, .cursor = *cursor};
   for (int page = 0; page < kMostPages; ++page) {
     co_await read_page(job, walk);
     if (!walk.error.empty()) co_return job.fail(walk.error);
     const cluster::NodeView* next = job.view().owner_of(walk.slot());
-    if (walk.cursor == 0 || next == nullptr || next->id == walk.last_node || walk.count >= count_option(job.args))
+    if (walk.cursor == 0 || next == nullptr || next->id == walk.last_node ||
+        walk.count >= count_option(job.command().args))
       break;
   }
   const std::string next = std::to_string(walk.cursor);
@@ -117,7 +118,7 @@ Steps scan(Job& job) {
 
 // In pages, so that no node stands still for it.
 Steps keys(Job& job) {
-  Walk walk{.request = {"SCAN", "", "MATCH", job.args[1], "COUNT", "10000"}};
+  Walk walk{.request = {"SCAN", "", "MATCH", job.command().args[1], "COUNT", "10000"}};
   const bool in_pages = !job.worker.routes().has_other_server;
   if (!in_pages) co_await ask_each_for_keys(job, walk);
   MemoryReservation found(MemoryUse::kRouter);

@@ -15,24 +15,24 @@ void keep_script(Job& job, const Call& shown) {
 
 // A node that misses it is given it later.
 Steps script_load(Job& job) {
-  const std::string reply = job.run_here(*job.spec, job.args);
-  std::vector<Call> calls = for_other_nodes(job, job.request);
+  const std::string reply = job.run_here(*job.command().spec, job.command().args);
+  std::vector<Call> calls = for_other_nodes(job, job.command().request);
   if (!reply.starts_with('-')) co_await job.at_nodes(calls, kNodePatience);
   job.answer(reply);
 }
 
 Steps script_flush(Job& job) {
-  const std::string reply = job.run_here(*job.spec, job.args);
+  const std::string reply = job.run_here(*job.command().spec, job.command().args);
   if (reply.starts_with('-')) co_return job.answer(reply);
-  std::vector<Call> calls = for_other_nodes(job, job.request);
+  std::vector<Call> calls = for_other_nodes(job, job.command().request);
   co_await job.at_nodes(calls, std::nullopt);
   answer_for_nodes(job, calls, true);
 }
 
 Steps script_exists(Job& job) {
-  const std::string own = job.run_here(*job.spec, job.args);
+  const std::string own = job.run_here(*job.command().spec, job.command().args);
   if (!own.contains(":0")) co_return job.answer(own);
-  std::vector<Call> calls = for_other_nodes(job, job.request);
+  std::vector<Call> calls = for_other_nodes(job, job.command().request);
   // Another server cannot hand its scripts out.
   std::erase_if(calls, [&](const Call& call) { return job.view().find(call.node)->is_other_server(); });
   co_await job.at_nodes(calls, kNodePatience);
@@ -48,18 +48,18 @@ Steps script_exists(Job& job) {
 }
 
 Steps kill(Job& job) {
-  std::vector<Call> calls = for_other_nodes(job, job.request);
+  std::vector<Call> calls = for_other_nodes(job, job.command().request);
   co_await job.at_nodes(calls, kNodePatience);
   auto telling = std::ranges::find_if(calls, &Call::ok);
   if (telling == calls.end()) {
     telling = std::ranges::find_if(
-        calls, [](const Call& c) { return c.state == Call::State::kDone && !c.reply.starts_with("-NOTBUSY"); });
+        calls, [](const Call& c) { return c.state == Call::State::kDone && c.fault != Fault::kNotBusy; });
   }
-  job.answer(telling != calls.end() ? telling->reply : job.run_here(*job.spec, job.args));
+  job.answer(telling != calls.end() ? telling->reply : job.run_here(*job.command().spec, job.command().args));
 }
 
 Steps fetch_script(Job& job) {
-  const std::string_view sha = job.args[job.spec->parent != nullptr ? 2 : 1];
+  const std::string_view sha = job.command().args[job.command().spec->parent != nullptr ? 2 : 1];
   std::vector<Call> calls = for_other_nodes(job, encode({"SCRIPT", "SHOW", sha}));
   co_await job.at_nodes(calls, kNodePatience);
   for (const Call& call : calls) keep_script(job, call);

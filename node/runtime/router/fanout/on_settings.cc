@@ -39,13 +39,12 @@ std::optional<std::string_view> value_for(std::span<const std::string_view> args
 // so.
 void let_masterauth_follow(Job& job) {
   const config::Config& config = job.worker.config();
-  const std::optional<std::string_view> password = value_for(job.args, "requirepass");
-  if (!password || value_for(job.args, "masterauth")) return;
+  const std::optional<std::string_view> password = value_for(job.command().args, "requirepass");
+  if (!password || value_for(job.command().args, "masterauth")) return;
   if (!config.masteruser.empty() || config.masterauth != config.requirepass) return;
-  std::vector<std::string_view> words = job.args;
+  std::vector<std::string_view> words = job.command().args;
   words.insert(words.end(), {"masterauth", *password});
-  job.request = encode(words);
-  job.args = decode(job.request);
+  job.set_command(JobCommand::of(*job.command().spec, words, job.command().slot));
 }
 
 // The rights of a node at another one that has the same configuration and users.
@@ -87,7 +86,7 @@ std::string lockout(const Job& job, const config::Config& config, const acl::Use
 Result<SettingChange> checked_change(const Job& job) {
   const config::Config& config = job.worker.config();
   const auto users = job.worker.node().users.current();
-  Result<SettingChange> change = try_change(*job.spec, job.args, config, *users);
+  Result<SettingChange> change = try_change(*job.command().spec, job.command().args, config, *users);
   if (!change) return change;
   if (const Status allowed = check_owners(*change, config, *users, true); !allowed) return fail(allowed.error().text);
   const std::string error = job.worker.routes().is_alone ? "" : lockout(job, change->config, change->users);
@@ -157,19 +156,20 @@ bool sets_shared_directive(std::span<const std::string_view> args) {
 Steps config_set(Job& job) {
   const bool is_alone = job.worker.routes().is_alone;
   // Only a node alone can change it, and the other nodes must not take the rest of a command that fails here.
-  if (!is_alone && value_for(job.args, "cluster-enabled"))
+  if (!is_alone && value_for(job.command().args, "cluster-enabled"))
     co_return job.fail(config::set_failed("cluster-enabled", "can't set immutable config"));
   if (!is_alone) let_masterauth_follow(job);
   Result<SettingChange> change = checked_change(job);
   if (!change) co_return job.fail(change.error().text);
   std::vector<Call> calls = for_other_nodes(job, {});
   for (Call& call : calls) {
-    const std::vector<std::string_view> part = shared_part(job.args, job.view().find(call.node)->is_other_server());
+    const std::vector<std::string_view> part =
+        shared_part(job.command().args, job.view().find(call.node)->is_other_server());
     if (part.size() > 2) call.message.request = encode(part);
   }
   std::erase_if(calls, [](const Call& call) { return call.message.request.empty(); });
   // A failed node that comes back with its old password cannot log in.
-  const bool needs_all = value_for(job.args, "requirepass") || value_for(job.args, "masterauth");
+  const bool needs_all = value_for(job.command().args, "requirepass") || value_for(job.command().args, "masterauth");
   co_await change_everywhere(job, std::move(calls), std::move(change->settings), needs_all);
 }
 
@@ -177,7 +177,7 @@ Steps config_set(Job& job) {
 Steps change_users(Job& job) {
   Result<SettingChange> change = checked_change(job);
   if (!change) co_return job.fail(change.error().text);
-  co_await change_everywhere(job, for_other_nodes(job, job.request), std::move(change->settings), true);
+  co_await change_everywhere(job, for_other_nodes(job, job.command().request), std::move(change->settings), true);
 }
 
 }  // namespace guccho::runtime::procedures

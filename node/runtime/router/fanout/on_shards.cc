@@ -58,7 +58,7 @@ std::vector<Call> for_primaries_without_slots(const Job& job) {
   std::vector<Call> calls;
   for (const cluster::NodeView& node : job.view().nodes) {
     if (node.is_primary() && node.slot_count == 0)
-      calls.push_back({.message = {.request = job.request}, .node = node.id});
+      calls.push_back({.message = {.request = job.command().request}, .node = node.id});
   }
   return calls;
 }
@@ -141,7 +141,7 @@ Steps write_to_all(Job& job) {
   const auto done = std::ranges::count_if(calls, &Call::ok);
   if (done != 0) co_await job.at_nodes(others, kNodePatience);
   // A replica runs its own copy of a function that has keys of several primaries.
-  if (done != 0 && job.spec->group == "scripting") co_await await_replicas(job);
+  if (done != 0 && job.command().spec->group == "scripting") co_await await_replicas(job);
   auto failed = std::ranges::find(calls, Call::State::kUnknown, &Call::state);
   if (failed == calls.end()) failed = std::ranges::find_if_not(calls, &Call::ok);
   if (failed == calls.end()) co_return job.answer(calls.front());
@@ -175,13 +175,13 @@ Steps randomkey(Job& job) {
 // The least that any of the primaries answers. One that was replaced since may have taken the writes with it: 0.
 Steps wait(Job& job) {
   job.jobs.count_as_blocked(job);
-  job.endless = job.args.back() == "0";
+  job.endless = job.command().args.back() == "0";
   std::vector<Call> calls;
   for (const NodeId& id : nodes_written_to(job)) {
     const cluster::NodeView* node = job.view().find(id);
     // Another server waits for what this connection has seen, which an administrator's command moves to the log's end.
     const std::string preface = node != nullptr && node->is_other_server() ? encode({"SLOWLOG", "LEN"}) : "";
-    calls.push_back({.message = {.request = job.request}, .preface = preface, .alone = true, .node = id});
+    calls.push_back({.message = {.request = job.command().request}, .preface = preface, .alone = true, .node = id});
   }
   co_await job.at_nodes(calls, std::nullopt);
   bool lost = calls.empty() || has_other_data_since_write(job);
@@ -189,7 +189,7 @@ Steps wait(Job& job) {
   int64_t replicas = INT64_MAX;
   for (const Call& call : calls) {
     if (call.state == Call::State::kRefused) call.lease->spoil();
-    const bool replaced = call.state != Call::State::kDone || call.reply.contains("with replica instances");
+    const bool replaced = call.state != Call::State::kDone || call.fault == Fault::kIsReplica;
     if (!replaced && !call.ok()) co_return job.answer(call);
     lost |= replaced;
     resp::Elements pair(call.reply);
@@ -202,7 +202,7 @@ Steps wait(Job& job) {
     job.client->has_waited = true;
     job.client->routed = {.lost_writes = lost};
   }
-  job.spec->fanout == commands::Fanout::kWaitForReplicas
+  job.command().spec->fanout == commands::Fanout::kWaitForReplicas
       ? job.answer_integer(replicas)
       : job.answer(fmt::format("*2\r\n:{}\r\n:{}\r\n", in_file, replicas));
 }

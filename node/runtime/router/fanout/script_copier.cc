@@ -61,7 +61,7 @@ Steps ScriptCopier::copy_libraries(Job& job, Call& source, bool& done) {
       libraries_.insert(code);
       co_await job.at_node(load, std::nullopt);
       // ERR is the library's own fault. Other errors, such as OOM, pass.
-      done = load.ok() || load.reply.starts_with("-ERR");
+      done = load.ok() || is_generic(load.fault);
       if (!done) co_return;
       changed |= load.ok();
       log::notice("Copying a function library of node {}: {}", source.node.view(), resp::text_of(load.reply));

@@ -11,7 +11,7 @@ namespace guccho::runtime {
 
 void answer_error(Connection& c, uint64_t sequence, std::string_view text) {
   WorkerState& worker = c.home();
-  if (text.starts_with("UNCERTAIN")) {
+  if (fault_of_error(text) == Fault::kUncertain) {
     worker.stats().router_uncertain.add();
     if (worker.config().router_uncertain == config::RouterUncertain::kClose) return c.close_soon();
   }

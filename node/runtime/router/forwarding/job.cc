@@ -22,24 +22,8 @@ bool is_told_of_own_writes(const Connection& c) {
   return c.router && c.tracking && !c.tracking->no_loop;
 }
 
-constexpr size_t kUncountedBytes = 4096;
-
-uint64_t bytes_of_long_request(const Job& job) {
-  if (job.request.size() <= kUncountedBytes) return 0;
-  return job.request.capacity() + job.args.capacity() * sizeof(std::string_view);
-}
-
-// Returns 0 for a short queue, which is not worth counting.
-uint64_t bytes_of_long_queue(const ExecJob& exec) {
-  constexpr size_t kShortQueue = 64;
-  constexpr size_t kBytesPerArgument = sizeof(std::string) + 16;
-  uint64_t bytes = 0;
-  if (exec.queue.size() <= kShortQueue) return bytes;
-  for (const commands::QueuedCommand& command : exec.queue) {
-    for (const std::string& argument : command.args) bytes += kBytesPerArgument + argument.size();
-  }
-  return bytes;
-}
+// A waiting job with a short request, and its coroutines.
+constexpr size_t kJobBytes = 8192;
 
 }  // namespace
 
@@ -65,17 +49,15 @@ void Job::note_write_at(uint32_t upstream) {
   if (errand) errand->wrote_at.push_back(upstream);
 }
 
-void Job::set_command(const commands::CommandSpec& command, std::span<const std::string_view> words, Slot first) {
-  spec = &command;
-  request = encode(words);
-  args = decode(request);
-  slot = first;
-  memory_.hold(bytes_of_long_request(*this));
+JobCommand::Ptr Job::set_command(JobCommand::Ptr command) {
+  command_bytes_ = command->long_bytes();
+  memory_.hold(command_bytes_);
+  return std::exchange(command_, std::move(command));
 }
 
 Call Job::call_of_command(Slot at) const {
-  Call call{.message = {.request = request}, .route = Route(at)};
-  call.message.describe(uses.script_inspector, *spec, args);
+  Call call{.message = {.request = command_->request}, .route = Route(at)};
+  call.message.describe(uses.script_inspector, *command_->spec, command_->args);
   return call;
 }
 
@@ -102,7 +84,7 @@ void Job::send(Call& call, const cluster::NodeView& node) {
     call.message.client = routed_for;
   if (kind.purpose == Purpose::kLocks) call.message.client = {.id = routed_for.id};
   // A blocked command that follows its slot keeps its place. Another server cannot be told of that.
-  if (blocks && !spec->keys.empty() && !worker.routes().has_other_server) {
+  if (blocks && !command_->spec->keys.empty() && !worker.routes().has_other_server) {
     if (const commands::RoutedClient place = place_in_line(); place.waited_ms != 0) call.message.client = place;
   }
   if (call.alone && (!call.lease || call.lease->upstream().node() != node.id))
@@ -117,17 +99,18 @@ void Job::send(Call& call, const cluster::NodeView& node) {
   const uint64_t ticket = tickets_.emplace_back(++jobs.last_id_);
   jobs.sent_[ticket] = {this, &call};
   call.state = Call::State::kUnderWay;
+  call.fault = Fault::kNone;
   if (!call.preface.empty()) upstream.tell(call.preface);
   upstream.send(call.message, call.asking || call.route.asks(), blocks ? Instant::max() : deadline_, jobs, ticket);
 }
 
 // A node redirects each queued command by itself, so no node says that a move has parted the keys of a transaction.
 bool Job::find_keys_apart(Call& call) {
-  const Target target = uses.locator.find_target(caller_of(*client), exec->queue, {});
+  const Target target = uses.locator.find_target(caller_of(*client), command_->exec->queue, {});
   if (!target.spans_primaries) return false;
   call.state = Call::State::kDone;
   call.reply = "-" + target.refusal.text + "\r\n";
-  call.keys_apart = true;
+  call.fault = Fault::kKeysApart;
   return true;
 }
 
@@ -136,11 +119,11 @@ bool Job::prepare_retry(Call& call) {
   if (call.state == Call::State::kUnknown && !call.message.writes) call.state = Call::State::kNotDone;
   if (call.state != Call::State::kRefused) return call.state != Call::State::kNotDone;
   if (call.is_exec && find_keys_apart(call)) return true;
-  if (is_contention(call.reply)) renew_deadline();
-  const bool at_once = call.route.follow(view(), call.reply, call.node);
-  if (!call.stops_at.empty() && call.reply.starts_with(call.stops_at)) return true;
+  if (is_contention(call.fault)) renew_deadline();
+  const bool at_once = call.route.follow(view(), call.fault, call.reply, call.node);
+  if (call.fault == call.stops_at) return true;
   // The node closes the connection after these words: a command sent on it now would be lost with it.
-  if (call.lease && call.reply.starts_with("-UNBLOCKED")) std::exchange(call.lease, nullptr)->spoil();
+  if (call.lease && call.fault == Fault::kUnblocked) std::exchange(call.lease, nullptr)->spoil();
   call.state = Call::State::kNotDone;
   return at_once;
 }
@@ -195,6 +178,29 @@ Steps Job::at_nodes(std::span<Call> calls, std::optional<Millis> patience) {
   patient_until_ = Instant::max();
 }
 
+Steps Job::at_nodes(std::span<Call> calls, Patience patience) {
+  works_from_ = upstreams.now() + patience.for_silence / 4;
+  works_until_ = upstreams.now() + patience.for_work;
+  co_await at_nodes(calls, patience.for_silence);
+  works_until_ = {};
+}
+
+void Job::extend_patience() {
+  constexpr Millis kExtension{500};
+  if (upstreams.now() < works_from_ || upstreams.now() >= works_until_) return;
+  bool all_work = true;
+  for (const uint64_t ticket : tickets_) {
+    if (const auto sent = jobs.sent_.find(ticket); sent != jobs.sent_.end())
+      all_work &= upstreams.shows_life(sent->second.call->node);
+  }
+  if (all_work) patient_until_ = std::max(patient_until_, upstreams.now() + kExtension);
+}
+
+Job::Suspension Job::await_wake() {
+  sleeps_ = awaits_wake_ = true;
+  return {*this};
+}
+
 Job::Suspension Job::sleep() {
   sleeps_ = true;
   jobs.sleepers_.push_back(id_);
@@ -220,10 +226,6 @@ bool Job::is_overdue() const {
   return upstreams.now() >= std::min(deadline_, patient_until_);
 }
 
-void Job::renew_deadline() {
-  deadline_ = upstreams.now() + worker.config().router_max_wait;
-}
-
 // ---- the end ----
 
 Connection* Job::take_client() {
@@ -246,22 +248,15 @@ bool Job::has_follower() {
 
 void Job::take_follower() {
   if (!has_follower()) return void(take_client());  // the answer has closed the connection
-  Follower& next = followers.front();
-  spec = next.spec;
-  sequence = next.sequence;
-  request = std::move(next.request);
-  exec = std::move(next.exec);
-  slot = next.slot;
-  spans_primaries = next.spans_primaries;
+  sequence = followers.front().sequence;
+  set_command(std::move(followers.front().command));
   followers.pop_front();
-  if (!exec) args = decode(request);
   interruption.clear();
   renew_deadline();
 }
 
 void Job::answer(std::string_view reply) {
-  if (captures_answer != nullptr) return void(*captures_answer = reply);
-  if (errand) return errand->done(*errand, reply);
+  if (answer_to) return answer_to(reply);
   if (has_follower()) {
     client->fill_reply(sequence, reply);
     return take_follower();
@@ -281,8 +276,8 @@ void Job::answer_integer(int64_t number) {
 }
 
 void Job::fail(std::string_view error) {
-  if (captures_answer != nullptr) worker.stats().errors.record(error);
-  if (errand || captures_answer != nullptr) return answer(fmt::format("-{}\r\n", error));
+  if (answer_to && !errand) worker.stats().errors.record(error);
+  if (answer_to) return answer(fmt::format("-{}\r\n", error));
   if (has_follower()) {
     answer_error(*client, sequence, error);
     return take_follower();
@@ -290,7 +285,7 @@ void Job::fail(std::string_view error) {
   Connection* c = take_client();
   if (c == nullptr) return;
   // After UNCERTAIN, the node that would send the invalidations is gone.
-  if (!has_written_ || !is_told_of_own_writes(*c) || error.starts_with("UNCERTAIN"))
+  if (!has_written_ || !is_told_of_own_writes(*c) || fault_of_error(error) == Fault::kUncertain)
     return answer_error(*c, sequence, error);
   worker.stats().errors.record(error);
   resp::Buffer reply;
@@ -320,8 +315,10 @@ std::string Job::failure(const Call& call) const {
 // ---- from outside ----
 
 void Job::judge_again() {
-  if (client == nullptr || outlives_client || client->user->unrestricted() || !interruption.empty()) return;
-  const std::string denial = late_denial(worker.node(), caller_of(*client), *spec, args, exec.get());
+  if (client == nullptr || !command_ || outlives_client || client->user->unrestricted() || !interruption.empty())
+    return;
+  const std::string denial =
+      late_denial(worker.node(), caller_of(*client), *command_->spec, command_->args, command_->exec.get());
   if (!denial.empty()) interruption = "-" + denial + "\r\n";
 }
 
@@ -342,7 +339,7 @@ void Job::rights_changed() {
 
 void Job::client_closed() {
   if (!blocks || !interruption.empty()) return;
-  if (spec->keys.empty()) return client->close_soon();  // WAIT
+  if (command_->spec->keys.empty()) return client->close_soon();  // WAIT
   interruption = kClientClosed;
   hang_up();
 }
@@ -359,7 +356,7 @@ void Job::hang_up() {
 bool Job::unblock(bool with_error) {
   if (!blocks) return false;
   worker.wake();
-  if (sleeps_ && spec->has(commands::kBlocking) && !spec->keys.empty()) {
+  if (sleeps_ && command_->spec->has(commands::kBlocking) && !command_->spec->keys.empty()) {
     const std::string_view at_timeout = client->resp == resp::Version::kResp3 ? "_\r\n" : "*-1\r\n";
     interruption = with_error ? kUnblockedReply : at_timeout;
     return true;
@@ -387,12 +384,22 @@ Job& Jobs::start(const Procedure& procedure, Connection* client, uint64_t sequen
   job.resume_at_ = job.steps_.emplace(procedure(job)).handle();
   if (client != nullptr) by_client_[client->id] = &job;
   ready_.push_back(id);
+  memory_.hold(jobs_.size() * kJobBytes);
+  note_growth(kJobBytes);
   return job;
+}
+
+// A few jobs may always run, so that a full node can still be drained.
+bool Jobs::has_room() const {
+  constexpr size_t kAlwaysAllowed = 64;
+  const size_t waiting = jobs_.size() - blocked_;
+  return waiting < kAlwaysAllowed ||
+         waiting * kJobBytes * worker_.node().workers.size() < memory_share(MemoryUse::kRouter);
 }
 
 void Jobs::answer_with_invalidations(Connection& c, uint64_t sequence, std::string_view reply) {
   if (of_client(c.id) != nullptr) return c.fill_reply(sequence, reply);  // a connection has one job at most
-  start(await_invalidations_, &c, sequence).request = reply;
+  start([&](Job& job) { return await_invalidations_(job, std::string(reply)); }, &c, sequence);
 }
 
 Job* Jobs::of_client(uint64_t client) const {
@@ -430,6 +437,7 @@ void Jobs::remove(uint64_t id) {
   if (job->client != nullptr) by_client_.erase(job->client->id);
   for (const uint64_t ticket : job->tickets_) sent_.erase(ticket);
   job->set_counted(Job::Counted::kNo);
+  memory_.hold(jobs_.size() * kJobBytes);
 }
 
 bool Jobs::run() {
@@ -440,8 +448,7 @@ bool Jobs::run() {
     Job& job = *found->second;
     job.sleeps_ = false;
     job.resume_at_.resume();
-    if (!job.exec) job.memory_.hold(bytes_of_long_request(job));
-    if (job.exec && job.memory_.held() == 0) job.memory_.hold(bytes_of_long_queue(*job.exec));
+    job.memory_.hold(job.command_bytes_);
     if (job.steps_->handle().done()) remove(id);
   }
   return true;
@@ -453,12 +460,15 @@ void Jobs::wake_sleepers() {
 }
 
 void Jobs::wake(uint64_t id) {
-  if (std::erase(sleepers_, id) != 0) ready_.push_back(id);
+  const auto job = jobs_.find(id);
+  if (job == jobs_.end() || !job->second->sleeps_) return;
+  if (std::exchange(job->second->awaits_wake_, false) || std::erase(sleepers_, id) != 0) ready_.push_back(id);
 }
 
 void Jobs::step() {
   wake_sleepers();
   for (const auto& [id, job] : jobs_) {
+    job->extend_patience();
     if (upstreams_.now() < job->patient_until_) continue;
     for (const uint64_t ticket : job->tickets_) lost(ticket, true);
   }
@@ -478,10 +488,10 @@ void Jobs::replied(uint64_t ticket, std::string_view reply, std::string_view fir
   const Outcome outcome(call->message, reply, first_error);
   call->state = outcome.refused() ? Call::State::kRefused : Call::State::kDone;
   call->reply = outcome.reply();
-  if (outcome.refused()) upstreams_.outages().note_refusal(from.node(), call->reply, upstreams_.now());
+  call->fault = outcome.fault();
+  if (outcome.refused()) upstreams_.outages().note_refusal(from.node(), call->fault, upstreams_.now());
   // It may wait long for the replies of the other nodes.
-  if (reply.size() > kUncountedBytes && !job->exec) job->memory_.hold(job->memory_.held() + reply.size());
-  call->keys_apart = outcome.keys_apart();
+  if (reply.size() > JobCommand::kUncountedBytes) job->memory_.hold(job->memory_.held() + reply.size());
   call->marked = from.is_marked();
   call->generation = from.generation();
   call->upstream = from.number();

@@ -10,6 +10,7 @@
 #include <unordered_map>
 
 #include "node/base/random.h"
+#include "node/runtime/router/forwarding/job_command.h"
 #include "node/runtime/router/forwarding/steps.h"
 #include "node/runtime/router/links/route.h"
 #include "node/runtime/router/links/upstreams.h"
@@ -42,14 +43,14 @@ struct Call {
   std::optional<UpstreamKind> kind = {};  // in place of `purpose` and the client's state
   std::string preface;                    // a command that goes first, and whose reply does not count
   bool asking = false;
-  bool alone = false;              // on a connection of its own, where it may wait
-  bool is_exec = false;            // it is the job's whole transaction
-  std::string_view stops_at = {};  // Job::at_owners() leaves a refusal that begins so to the procedure
+  bool alone = false;             // on a connection of its own, where it may wait
+  bool is_exec = false;           // it is the job's whole transaction
+  Fault stops_at = Fault::kNone;  // Job::at_owners() leaves this refusal to the procedure
 
   State state = State::kNotDone;
   std::string reply;
-  bool keys_apart = false;  // see Outcome
-  NodeId node;              // that was asked last
+  Fault fault = Fault::kNone;  // of `reply`
+  NodeId node;                 // that was asked last
   // Of the Upstream, when the reply came.
   bool marked = false;
   uint64_t generation = 0;
@@ -57,6 +58,8 @@ struct Call {
   std::unique_ptr<Lease> lease;
 
   bool ok() const { return state == State::kDone && !reply.starts_with('-'); }
+  // Nothing was executed, since the node has only some of the keys, or a script has found that out.
+  bool keys_apart() const { return fault == Fault::kKeysApart || fault == Fault::kScriptSpans; }
 };
 
 class Job {
@@ -79,25 +82,15 @@ class Job {
   const Uses& uses;
 
   // ---- what it is about ----
-  Connection* client = nullptr;  // null: the node's own job, or answered already
-  uint64_t sequence = 0;         // place in the client's reply order
-  const commands::CommandSpec* spec = nullptr;
-  std::string request;
-  std::vector<std::string_view> args;  // into `request`
-  Slot slot;                           // of its first key
-  std::unique_ptr<ExecJob> exec;
-  bool spans_primaries = false;            // its keys
+  Connection* client = nullptr;            // null: the node's own job, or answered already
+  uint64_t sequence = 0;                   // place in the client's reply order
   bool outlives_client = false;            // `client` may become null at any co_await
   commands::RoutedClient routed_for = {};  // for the messages that carry the client's commands
 
   // Later commands of the client's pipeline that run in this job too. An answer makes the first one the job's command.
   struct Follower {
-    const commands::CommandSpec* spec;
     uint64_t sequence;
-    std::string request = {};
-    std::unique_ptr<ExecJob> exec = {};
-    Slot slot;
-    bool spans_primaries = false;
+    JobCommand::Ptr command;
   };
   static constexpr size_t kMaxFollowers = 15;
   std::list<Follower> followers;
@@ -108,20 +101,25 @@ class Job {
   // For a job that runs a command in place of a lane or a script. It has no `client`.
   struct Errand {
     commands::Caller caller;
-    std::function<void(const Errand&, std::string_view reply)> done;
     std::vector<uint32_t> wrote_at = {};  // see Connection::Routed
   };
   std::optional<Errand> errand;
 
-  // While this is set, an answer goes there and the job goes on. It is for a command that is a part of another one.
-  std::string* captures_answer = nullptr;
+  // While this is set, the answer goes here and not to the client. It is for errands, and for a part of a command.
+  std::function<void(std::string_view reply)> answer_to;
 
+  // That of the node's own jobs is empty.
+  const JobCommand& command() const {
+    static const JobCommand kNone;
+    return command_ ? *command_ : kNone;
+  }
+  // Returns the former command, whose words end with it.
+  JobCommand::Ptr set_command(JobCommand::Ptr command);
   bool is_abandoned() const { return client == nullptr && !errand; }
   commands::Caller caller() const;
   // Tells an owner how long the client has been blocked.
   commands::RoutedClient place_in_line() const;
   void note_write_at(uint32_t upstream);
-  void set_command(const commands::CommandSpec& command, std::span<const std::string_view> words, Slot first);
   uint64_t id() const { return id_; }
 
   // Not to be kept over a co_await.
@@ -138,6 +136,11 @@ class Job {
   Steps at_owner(Call& call) { return at_owners({&call, 1}); }
   // Each call goes once to its `node`, unless that is suspected.
   Steps at_nodes(std::span<Call> calls, std::optional<Millis> patience);
+  struct Patience {
+    Millis for_silence;
+    Millis for_work{0};  // while the nodes answer on the bus
+  };
+  Steps at_nodes(std::span<Call> calls, Patience patience);
   Steps at_node(Call& call, std::optional<Millis> patience) { return at_nodes({&call, 1}, patience); }
 
   struct Suspension {
@@ -148,13 +151,16 @@ class Job {
   };
   // Until the next tick, or Jobs::wake_sleepers().
   Suspension sleep();
+  // Until Jobs::wake().
+  Suspension await_wake();
   // Until the worker's next turn.
   Suspension yield();
   // Until the other jobs that are ready have run.
   Suspension let_others_run();
   bool is_overdue() const;
   Millis time_left() const;
-  void renew_deadline();
+  void renew_deadline() { renew_deadline(upstreams.now()); }
+  void renew_deadline(Instant from) { deadline_ = from + worker.config().router_max_wait; }
   // at_owners() gives up on reads at this time, even if their node is not suspected. Instant::max() lifts the limit.
   void limit_reads(Instant until) { patient_until_ = until; }
 
@@ -187,6 +193,7 @@ class Job {
   bool prepare_retry(Call& call);
   bool find_keys_apart(Call& call);
   void judge_again();
+  void extend_patience();
   void hang_up();
   std::vector<Lease*> waiting_leases() const;
   Connection* take_client();
@@ -195,9 +202,14 @@ class Job {
   void set_counted(Counted counted);
 
   const uint64_t id_;
+  JobCommand::Ptr command_;
+  uint64_t command_bytes_ = 0;
   MemoryReservation memory_{MemoryUse::kRouter};
   Instant deadline_;
   Instant patient_until_ = Instant::max();
+  Instant works_from_{};  // from then until `works_until_`, signs of life extend `patient_until_`
+  Instant works_until_{};
+  bool awaits_wake_ = false;
   bool has_begun_ = false;
   bool waited_ = false;
   bool has_written_ = false;
@@ -221,8 +233,9 @@ Procedure with_state(Steps (*procedure)(Job&, State&), State& state) {
 // The jobs of one worker. They run at the end of a turn only.
 class Jobs final : public Sender {
  public:
-  // `await_invalidations` answers with the job's request once the invalidations of the client's writes are here.
-  Jobs(WorkerState& worker, Upstreams& upstreams, const Job::Uses& uses, Procedure await_invalidations)
+  // `await_invalidations` answers with that reply once the invalidations of the client's writes are here.
+  using DelayedAnswer = std::function<Steps(Job&, std::string reply)>;
+  Jobs(WorkerState& worker, Upstreams& upstreams, const Job::Uses& uses, DelayedAnswer await_invalidations)
       : worker_(worker), upstreams_(upstreams), uses_(uses), await_invalidations_(std::move(await_invalidations)) {}
 
   // The caller fills in what it is about. `client` may be null.
@@ -239,6 +252,8 @@ class Jobs final : public Sender {
   // Null: it has none.
   Job* of_client(uint64_t client) const;
   void client_gone(uint64_t client);
+  // Whether the memory limit allows a further job that may wait for locks.
+  bool has_room() const;
   size_t blocked_count() const { return blocked_; }
   size_t forwarded_blocked_count() const { return forwarded_blocked_; }
   void count_as_blocked(Job& job);
@@ -268,8 +283,9 @@ class Jobs final : public Sender {
   WorkerState& worker_;
   Upstreams& upstreams_;
   const Job::Uses uses_;
-  const Procedure await_invalidations_;
+  const DelayedAnswer await_invalidations_;
   Rng random_{random_seed()};
+  MemoryReservation memory_{MemoryUse::kRouter};  // beside that of each job
   uint64_t prepared_client_ = 0;
   std::unordered_map<uint64_t, Instant> blocked_since_;  // by client
   uint64_t last_id_ = 0;                                 // of jobs and tickets

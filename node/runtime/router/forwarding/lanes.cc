@@ -75,7 +75,8 @@ void Lanes::take(Connection& c, uint64_t sequence, const commands::CommandSpec& 
   f.message.client = extras.client;
   f.probe = f.rests = f.parked = f.waited = false;
   f.route = Route(slot);
-  encode(args, f.message.request);
+  f.message.request.clear();
+  append_encoded(f.message.request, args);
   f.message.describe(uses_.script_inspector, spec, args);
   f.message.kept = f.message.writes;
   f.spans = f.message.script && uses_.script_inspector.begins_with_locks(spec, args);
@@ -167,22 +168,22 @@ Lanes::Attempt Lanes::try_span(Forward& f) {
   f.rests = false;
   if (load.count > 0) return Attempt::kWaits;
   load = {.count = 1, .at = kAtSpan};
-  const auto done = [this, &f](const Job::Errand& errand, std::string_view reply) {
+  const std::vector<std::string_view> args = decode(f.message.request);
+  Job& job = uses_.jobs.start(uses_.run_with_locks, nullptr, 0);
+  job.set_command(JobCommand::of(*commands::resolve(args), args, f.route.slot()));
+  job.routed_for = f.message.client;
+  job.errand = Job::Errand{.caller = caller_of(*f.client)};
+  job.answer_to = [this, &f, &errand = *job.errand](std::string_view reply) {
     --loads_[f.route.slot().value].count;
     for (const uint32_t node : errand.wrote_at) {
       if (f.client != nullptr) note_write(*f.client, upstreams_, node);
     }
     if (const auto lane = lanes_.find(f.route.slot().value); lane != lanes_.end())
-      lane->second.span_failed = read_refusal(reply).kind != RefusalKind::kNone;
-    if (!reply.starts_with("-UNCERTAIN")) return executed(f, reply);
+      lane->second.span_failed = is_refusal(fault_of(reply));
+    if (fault_of(reply) != Fault::kUncertain) return executed(f, reply);
     if (f.probe) lanes_[f.route.slot().value].probing = false;
     fail(f, resp::text_of(reply));
   };
-  const std::vector<std::string_view> args = decode(f.message.request);
-  Job& job = uses_.jobs.start(uses_.run_with_locks, nullptr, 0);
-  job.set_command(*commands::resolve(args), args, f.route.slot());
-  job.routed_for = f.message.client;
-  job.errand = Job::Errand{.caller = caller_of(*f.client), .done = done};
   return Attempt::kSent;
 }
 
@@ -200,15 +201,15 @@ void Lanes::replied(uint64_t ticket, std::string_view reply, std::string_view fi
     return;
   }
   --loads_[slot.value].count;
-  f.spans = outcome.script_spans();
+  f.spans = outcome.fault() == Fault::kScriptSpans;
   if (!outcome.refused() && !f.spans) {
     if (f.message.writes && f.client != nullptr) note_write(*f.client, upstreams_, from.number());
     return executed(f, outcome.reply());
   }
-  upstreams_.outages().note_refusal(from.node(), outcome.reply(), upstreams_.now());
-  f.rests = !f.spans && !f.route.follow(worker_.view(), outcome.reply(), from.node());
+  upstreams_.outages().note_refusal(from.node(), outcome.fault(), upstreams_.now());
+  f.rests = !f.spans && !f.route.follow(worker_.view(), outcome.fault(), outcome.reply(), from.node());
   park(f);
-  lanes_[slot.value].is_contended |= is_contention(outcome.reply());
+  lanes_[slot.value].is_contended |= is_contention(outcome.fault());
   advance(slot, false);
 }
 

@@ -79,7 +79,7 @@ ReplicaReads::Choice ReplicaReads::choose(const Connection& c, std::optional<Slo
 Steps verify_replica(Job& job, ReplicaReads& reads) {
   constexpr int kLooks = 4;
   constexpr Millis kLongest{100};
-  const cluster::NodeView* chosen = reads.replica_for(*job.client, job.slot);
+  const cluster::NodeView* chosen = reads.replica_for(*job.client, job.command().slot);
   if (chosen == nullptr) co_return job.proceed();
   const Message question{.request = encode({"CLUSTER", "ROUTER", "OFFSET"})};
   Call primary{.message = question, .purpose = Purpose::kQuestions, .node = chosen->primary_id};
@@ -89,7 +89,7 @@ Steps verify_replica(Job& job, ReplicaReads& reads) {
     co_await job.at_node(replica, kLongest);
     if (!replica.ok()) break;
     if (bytes_behind(replica.reply, primary.reply) != 0) continue;
-    reads.trust(*job.client, job.slot, replica.node, replica.generation);
+    reads.trust(*job.client, job.command().slot, replica.node, replica.generation);
     break;
   }
   job.proceed();

@@ -6,8 +6,6 @@
 #include "node/commands/permission.h"
 #include "node/commands/scripts/scripting.h"
 #include "node/resp/reply_reader.h"
-#include "node/routing/cross_slot.h"
-#include "node/runtime/router/links/router_reply.h"
 #include "node/runtime/worker/core/exec_plan.h"
 #include "node/runtime/worker/lookup/script_inspector.h"
 
@@ -50,12 +48,13 @@ size_t Message::write_to(resp::Buffer& out, bool asking) const {
   return (client.id != 0 ? 1 : 0) + (asking ? 1 : 0) + (in_multi ? commands + 1 : commands - 1);
 }
 
-void encode(std::span<const std::string_view> words, std::string& request) {
-  const size_t size = resp::request_bytes(words);
-  request.clear();
-  request.resize_and_overwrite(size, [words, size](char* at, size_t) {
+void append_encoded(std::string& request, std::span<const std::string_view> words) {
+  const size_t before = request.size();
+  const size_t size = before + resp::request_bytes(words);
+  request.resize_and_overwrite(size, [words, before, size](char* begin, size_t) {
+    char* at = begin + before;
     const auto put = [&at](std::string_view bytes) { at += bytes.copy(at, bytes.size()); };
-    const auto put_length = [&at, &put, end = at + size](char type, size_t length) {
+    const auto put_length = [&at, &put, end = begin + size](char type, size_t length) {
       *at = type;
       at = std::to_chars(at + 1, end, length).ptr;
       put("\r\n");
@@ -72,7 +71,7 @@ void encode(std::span<const std::string_view> words, std::string& request) {
 
 std::string encode(std::span<const std::string_view> words) {
   std::string request;
-  encode(words, request);
+  append_encoded(request, words);
   return request;
 }
 
@@ -88,12 +87,13 @@ Outcome::Outcome(const Message& message, std::string_view reply, std::string_vie
   if (message.wrapped() && reply.starts_with(kArrayOfOne)) {
     reply_.remove_prefix(kArrayOfOne.size());
     // The node has forgotten a script that it was given.
-    refused_ = !message.scripts.empty() && first_error.empty() && reply_ == kNoScriptReply;
+    const bool lacks_script = !message.scripts.empty() && first_error.empty() && reply_ == kNoScriptReply;
+    if (reply_.starts_with('-')) fault_ = lacks_script ? Fault::kNotNow : Fault::kOther;
     return;
   }
   if (!reply.starts_with('-')) return;
-  keys_apart_ = script_spans_ = reply.substr(1).starts_with(commands::kScriptSpans);
-  if (script_spans_) return;
+  fault_ = fault_of(reply);
+  if (fault_ == Fault::kScriptSpans) return;
   if (message.wrapped() || message.transaction) reworded_ = abort_reason(reply, first_error);
   if (reworded_.contains("wrong number of arguments for 'exec'")) {
     reworded_ =
@@ -101,9 +101,8 @@ Outcome::Outcome(const Message& message, std::string_view reply, std::string_vie
         "SORT; "
         "use the cluster port\r\n";
   }
-  keys_apart_ = routing::is_about_primaries(this->reply());
-  refused_ = read_refusal(this->reply()).kind != RefusalKind::kNone;
-  if (!refused_ && message.transaction && !reworded_.empty()) {
+  if (!reworded_.empty()) fault_ = fault_of(reworded_);
+  if (!refused() && message.transaction && !reworded_.empty()) {
     reworded_.insert(1, "EXECABORT Transaction discarded because of: ");
   }
 }

@@ -12,6 +12,7 @@
 #include "node/commands/part.h"
 #include "node/commands/session.h"
 #include "node/resp/buffer.h"
+#include "node/runtime/router/links/router_reply.h"
 #include "node/scripting/script_cache.h"
 
 namespace guccho::runtime {
@@ -26,6 +27,7 @@ struct Message {
   bool writes = false;
   bool kept = false;  // the node is asked for its outcome if the link breaks
   bool script = false;
+  bool may_be_delayed = false;                         // see Upstreams::delay()
   bool checks_rights = false;                          // commands::checks_rights_itself, of it or of a command in it
   commands::RoutedClient client = {};                  // for client-side caching
   std::string opening;                                 // begins its transaction (commands/part.h); empty: MULTI does
@@ -42,8 +44,7 @@ struct Message {
   size_t write_to(resp::Buffer& out, bool asking) const;
 };
 
-// Replaces the content of `request`, and reuses its capacity.
-void encode(std::span<const std::string_view> words, std::string& request);
+void append_encoded(std::string& request, std::span<const std::string_view> words);
 std::string encode(std::span<const std::string_view> words);
 inline std::string encode(std::initializer_list<std::string_view> words) {
   return encode(std::span(words.begin(), words.size()));
@@ -57,21 +58,16 @@ class Outcome {
   // `first_error`: of the replies before `reply`; empty: none.
   Outcome(const Message& message, std::string_view reply, std::string_view first_error);
 
-  // Nothing was executed, and another node or a later attempt may do it.
-  bool refused() const { return refused_; }
-  // Nothing was executed, since the node has only some of the keys.
-  bool keys_apart() const { return keys_apart_; }
-  // ... as a script found out while it ran.
-  bool script_spans() const { return script_spans_; }
+  // A script's own error is Fault::kOther, whatever its text.
+  Fault fault() const { return fault_; }
+  bool refused() const { return is_refusal(fault_) && fault_ != Fault::kScriptSpans; }
   // The refusal, or else the client's reply.
   std::string_view reply() const { return reworded_.empty() ? reply_ : reworded_; }
 
  private:
   std::string_view reply_;
   std::string reworded_;
-  bool refused_ = false;
-  bool keys_apart_ = false;
-  bool script_spans_ = false;
+  Fault fault_ = Fault::kNone;
 };
 
 inline constexpr std::string_view kNoScriptReply = "-NOSCRIPT No matching script. Please use EVAL.\r\n";

@@ -22,8 +22,8 @@ void Outages::observe(const cluster::View& view, Instant now) {
   std::erase_if(stalled_, [&](const NodeId& node) { return view.find(node) == nullptr; });
 }
 
-void Outages::note_refusal(const NodeId& node, std::string_view reply, Instant now) {
-  if (!reply.starts_with("-CLUSTERDOWN") && !reply.starts_with("-LOADING")) return;
+void Outages::note_refusal(const NodeId& node, Fault fault, Instant now) {
+  if (fault != Fault::kClusterDown && fault != Fault::kLoading) return;
   Refusals& known = refusals_.try_emplace(node, Refusals{now, now}).first->second;
   known = {.first = now - known.last > kLongestGap ? now : known.first, .last = now};
 }

@@ -7,6 +7,7 @@
 
 #include "node/base/time.h"
 #include "node/cluster/view.h"
+#include "node/runtime/router/links/router_reply.h"
 
 namespace guccho::runtime {
 
@@ -17,7 +18,7 @@ class Outages {
 
   void observe(const cluster::View& view, Instant now);
   // A node can answer on the bus and still refuse all commands, as it does during a load.
-  void note_refusal(const NodeId& node, std::string_view reply, Instant now);
+  void note_refusal(const NodeId& node, Fault fault, Instant now);
   // Whether the slot has had no primary that serves it for the last `time`.
   bool has_lasted(const cluster::View& view, Slot slot, Millis time, Instant now) const;
 

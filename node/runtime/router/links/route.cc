@@ -6,7 +6,6 @@
 #include <algorithm>
 
 #include "node/resp/reply_reader.h"
-#include "node/runtime/router/links/router_reply.h"
 
 namespace guccho::runtime {
 
@@ -26,13 +25,12 @@ const cluster::NodeView* Route::next_node(const cluster::View& view) {
   return nullptr;
 }
 
-bool Route::follow(const cluster::View& view, std::string_view refusal, const NodeId& from) {
-  const RefusalReply read = read_refusal(refusal);
-  const bool redirects = read.kind == RefusalKind::kMoved || read.kind == RefusalKind::kAsk;
-  refusal_ = redirects ? "" : resp::text_of(refusal);
-  const cluster::NodeView* node = redirects ? named_node(view, read, view.find(from)) : nullptr;
+bool Route::follow(const cluster::View& view, Fault fault, std::string_view refusal, const NodeId& from) {
+  const std::optional<Redirection> named = is_redirection(fault) ? redirection_in(refusal) : std::nullopt;
+  refusal_ = named ? "" : resp::text_of(refusal);
+  const cluster::NodeView* node = named ? named_node(view, *named, view.find(from)) : nullptr;
   redirected_ = node != nullptr && node->id != from;
-  asks_ = redirected_ && read.kind == RefusalKind::kAsk;
+  asks_ = redirected_ && fault == Fault::kAsk;
   if (!redirected_) return false;
   hint_ = node->id;
   // That we serve it ourselves we shall see in our own view.
@@ -41,11 +39,11 @@ bool Route::follow(const cluster::View& view, std::string_view refusal, const No
 
 void Route::note_refused_connection(const cluster::View& view, const NodeId& node, std::string_view error) {
   if (error.empty()) return;
-  const bool is_about_login =
-      error.starts_with("NOAUTH") || error.starts_with("WRONGPASS") || error.starts_with("NOPERM");
+  const Fault fault = fault_of_error(error);
+  const bool is_about_login = fault == Fault::kNoLogin || fault == Fault::kNoRights;
   // Clients know the first text. They would take NOAUTH and its kin for news about their own connection.
   refusal_ =
-      error.starts_with("ERR max number of clients")
+      fault == Fault::kTooManyClients
           ? fmt::format("ERR max number of clients reached at {}; the command was not executed", name_of(view, node))
           : fmt::format("CLUSTERDOWN The command was not executed, since {} refuses the router's connection: {}{}",
                         name_of(view, node), error, is_about_login ? " (check masteruser and masterauth)" : "");
@@ -67,7 +65,7 @@ std::string Route::failure(const cluster::View& view) const {
   if (view.owner_of(slot_) == nullptr) return fmt::format("{}: slot {} has no owner", refusal_, slot_.value);
   const auto silent =
       std::ranges::find_if(view.nodes, [](const auto& n) { return n.slot_count != 0 && !is_reachable(n); });
-  if (silent == view.nodes.end() || !refusal_.starts_with("CLUSTERDOWN")) return refusal_;
+  if (silent == view.nodes.end() || fault_of_error(refusal_) != Fault::kClusterDown) return refusal_;
   return fmt::format("{}: {} is silent", refusal_, name_of(view, silent->id));
 }
 

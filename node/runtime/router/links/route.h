@@ -4,6 +4,7 @@
 #include <string>
 
 #include "node/cluster/view.h"
+#include "node/runtime/router/links/router_reply.h"
 
 namespace guccho::runtime {
 
@@ -22,7 +23,7 @@ class Route {
   bool asks() const { return asks_; }
 
   // Takes note of a refusal. True: the next attempt need not wait.
-  bool follow(const cluster::View& view, std::string_view refusal, const NodeId& from);
+  bool follow(const cluster::View& view, Fault fault, std::string_view refusal, const NodeId& from);
   // Takes note of the error with which a node refused the router's connection.
   void note_refused_connection(const cluster::View& view, const NodeId& node, std::string_view error);
   // After a wait the view counts again.

@@ -1,4 +1,4 @@
-// Reading MOVED, ASK and their like.
+// The texts of the errors that a router tells apart.
 #include "node/runtime/router/links/router_reply.h"
 
 #include <algorithm>
@@ -7,12 +7,53 @@
 
 #include "node/commands/part.h"
 #include "node/resp/reply_reader.h"
+#include "node/routing/cross_slot.h"
+#include "node/runtime/state/tentative.h"
 
 namespace guccho::runtime {
 namespace {
 
-constexpr std::array<std::string_view, 5> kNotNowCodes = {"CLUSTERDOWN", "LOADING", "MASTERDOWN", "READONLY",
-                                                          "TRYAGAIN"};
+// The first entry counts that has the error's first words.
+constexpr auto kFaults = std::to_array<std::pair<std::string_view, Fault>>({
+    {"MOVED", Fault::kMoved},
+    {"ASK", Fault::kAsk},
+    {commands::kSlotLocked, Fault::kSlotLocked},
+    {commands::kLockBusy, Fault::kLockBusy},
+    {commands::kLockPaused, Fault::kPaused},
+    {commands::kScriptSpans, Fault::kScriptSpans},
+    {"TRYAGAIN Multiple keys", Fault::kKeysMoving},
+    {"TRYAGAIN", Fault::kNotNow},
+    {"MASTERDOWN", Fault::kNotNow},
+    {"READONLY", Fault::kNotNow},
+    {"CLUSTERDOWN", Fault::kClusterDown},
+    {"LOADING", Fault::kLoading},
+    {"UNBLOCKED force unblock", Fault::kUnblocked},  // CLIENT UNBLOCK has other words
+    {"ERR max number of clients", Fault::kTooManyClients},
+    {"ERR No such user", Fault::kNoSuchUser},
+    {"ERR WAIT cannot be used with replica instances", Fault::kIsReplica},
+    {"ERR WAITAOF cannot be used with replica instances", Fault::kIsReplica},
+    {"ERR", Fault::kGeneric},
+    {"BUSY", Fault::kBusy},
+    {"NOTBUSY", Fault::kNotBusy},
+    {"NOAUTH", Fault::kNoLogin},
+    {"WRONGPASS", Fault::kNoLogin},
+    {"NOPERM", Fault::kNoRights},
+    {"NOGROUP", Fault::kNoGroup},
+    {"BUSYKEY", Fault::kKeyExists},
+    {"UNCERTAIN", Fault::kUncertain},
+    {commands::kLockEnded, Fault::kLockEnded},
+    {commands::kWouldWake, Fault::kWouldWake},
+    {commands::kOtherServer, Fault::kOtherServer},
+    {"CROSSSLOT", Fault::kCrossSlot},
+    {kNoRoomForJournal, Fault::kJournalFull},
+    {kReplyTooLarge.substr(1, kReplyTooLarge.size() - 3), Fault::kReplyTooLarge},
+    {"OOM", Fault::kNoMemory},
+});
+
+bool begins_with_words(std::string_view text, std::string_view words) {
+  if (!text.starts_with(words)) return false;
+  return text.size() == words.size() || words.ends_with(' ') || text[words.size()] == ' ' || text[words.size()] == '.';
+}
 
 bool at_address(const cluster::NodeView& node, std::string_view host, uint16_t port) {
   const bool by_client_port = (node.client.port != 0 && port == node.client.port) ||
@@ -25,26 +66,22 @@ bool at_address(const cluster::NodeView& node, std::string_view host, uint16_t p
 
 }  // namespace
 
-RefusalReply read_refusal(std::string_view reply) {
-  if (reply.size() < 3 || reply.front() != '-') return {};
-  const std::string_view text = reply.substr(1, reply.size() - 3);
-  const std::string_view code = text.substr(0, text.find(' '));
-  if (std::ranges::find(kNotNowCodes, code) != kNotNowCodes.end()) return {.kind = RefusalKind::kNotNow};
-  // A node's answer to those who waited when it stopped being a primary; CLIENT UNBLOCK has other words.
-  if (text.starts_with("UNBLOCKED force unblock")) return {.kind = RefusalKind::kNotNow};
-  const bool moved = code == "MOVED";
-  if (!moved && code != "ASK") return {};
-  // "MOVED 3999 127.0.0.1:6381"; an IPv6 address has colons of its own.
+Fault fault_of_error(std::string_view error) {
+  const auto* const found = std::ranges::find_if(kFaults, [error](const auto& entry) { return begins_with_words(error, entry.first); });
+  const Fault fault = found != kFaults.end() ? found->second : Fault::kOther;
+  if (is_contention(fault) && error.contains(commands::kInDoubt)) return Fault::kInDoubt;
+  return fault == Fault::kCrossSlot && routing::is_about_primaries(error) ? Fault::kKeysApart : fault;
+}
+
+// "MOVED 3999 127.0.0.1:6381"; an IPv6 address has colons of its own.
+std::optional<Redirection> redirection_in(std::string_view reply) {
+  const std::string_view text = resp::text_of(reply);
   const size_t address = text.rfind(' ');
   const size_t colon = text.rfind(':');
-  if (address == code.size() || colon == std::string_view::npos || colon < address)
-    return {.kind = RefusalKind::kNotNow};
-  RefusalReply refusal{.kind = moved ? RefusalKind::kMoved : RefusalKind::kAsk,
-                       .host = text.substr(address + 1, colon - address - 1)};
-  const char* const end = text.data() + text.size();
-  const auto [last, error] = std::from_chars(text.data() + colon + 1, end, refusal.port);
-  if (error != std::errc() || last != end || refusal.port == 0) return {.kind = RefusalKind::kNotNow};
-  return refusal;
+  if (address == text.find(' ') || colon == std::string_view::npos || colon < address) return std::nullopt;
+  Redirection named{.host = text.substr(address + 1, colon - address - 1)};
+  const auto [last, error] = std::from_chars(text.begin() + colon + 1, text.end(), named.port);
+  return error == std::errc() && last == text.end() && named.port != 0 ? std::optional(named) : std::nullopt;
 }
 
 std::string abort_reason(std::string_view exec_reply, std::string_view queueing_error) {
@@ -69,12 +106,7 @@ std::optional<Slot> locked_slot_in(std::string_view reply) {
   return std::nullopt;
 }
 
-bool is_contention(std::string_view reply) {
-  if (!reply.starts_with('-') || reply.contains(commands::kInDoubt)) return false;
-  return reply.substr(1).starts_with(commands::kSlotLocked) || reply.substr(1).starts_with(commands::kLockBusy);
-}
-
-const cluster::NodeView* named_node(const cluster::View& view, const RefusalReply& refusal,
+const cluster::NodeView* named_node(const cluster::View& view, const Redirection& refusal,
                                     const cluster::NodeView* asked) {
   std::string_view host = refusal.host;
   // "?" stands for a host name that is not known; then, as with none, the host is the one that was asked.

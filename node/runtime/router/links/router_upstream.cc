@@ -26,6 +26,11 @@ constexpr Millis kConnectTimeout{1000};
 constexpr Millis kRetryPause{50};
 // After a node refused our password: an operator must act.
 constexpr Millis kGreetingPause{1000};
+
+bool ends_by_itself(Fault fault) {
+  return fault == Fault::kBusy || fault == Fault::kLoading;
+}
+
 }  // namespace
 
 Upstream::Upstream(WorkerState& worker, Upstreams& pool, const NodeId& node, uint32_t number, UpstreamKind kind)
@@ -114,9 +119,8 @@ bool Upstream::is_inquired() const {
 void Upstream::take_session(std::string_view reply) {
   resp::Elements parts(reply);
   if (!reply.starts_with("*3\r\n")) {
-    numbering_ = reply.starts_with('-') && !reply.starts_with("-LOADING") && !reply.starts_with("-BUSY")
-                     ? Numbering::kRefused
-                     : Numbering::kAtReplica;
+    const Fault fault = fault_of(reply);
+    numbering_ = fault != Fault::kNone && !ends_by_itself(fault) ? Numbering::kRefused : Numbering::kAtReplica;
     return;
   }
   numbering_ = Numbering::kOn;
@@ -151,7 +155,7 @@ void Upstream::send(const Message& message, bool asking, Instant deadline, Sende
   requests_ += replies_before + 1;
   under_way_.push_back({&sender, ticket, sent_ + out_.size(), deadline, replies_before, names_scripts,
                         message.kept ? requests_ : 0, waited_});
-  flush_later();
+  message.may_be_delayed ? pool_.delay(*this) : flush_later();
 }
 
 void Upstream::tell(std::string_view request) {
@@ -340,16 +344,17 @@ void Upstream::take_greeting(std::string_view reply) {
   const Greeting step = greeting_steps_.front();
   greeting_steps_.pop_front();
   const std::string_view text = resp::text_of(reply);
+  const Fault fault = fault_of(reply);
   if (step == Greeting::kHello) remote_client_ = client_id_in(reply);
   if (step == Greeting::kNumber) {
     take_session(reply);
   } else if (step == Greeting::kMark) {
     marked_ = text == node_.view();
-  } else if (step == Greeting::kId && reply.starts_with("-NOPERM")) {
+  } else if (step == Greeting::kId && fault == Fault::kNoRights) {
     if (!marked_)
       log::warning("The router may not ask node {} for its ID (grant its user +cluster|myid): {}", node_.view(), text);
-  } else if (reply.starts_with('-') && !(step == Greeting::kId && marked_) &&
-             (step != Greeting::kOptional || reply.starts_with("-BUSY") || reply.starts_with("-LOADING"))) {
+  } else if (fault != Fault::kNone && !(step == Greeting::kId && marked_) &&
+             (step != Greeting::kOptional || ends_by_itself(fault))) {
     log::warning("Node {} refuses the router's connection: {}", node_.view(), text);
     std::string refusal(text);
     lose(step == Greeting::kId ? kRetryPause : kGreetingPause);  // BUSY and LOADING end by themselves

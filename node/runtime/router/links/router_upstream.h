@@ -22,10 +22,6 @@ namespace guccho::runtime {
 class Upstream;
 class Upstreams;
 
-// It stands for a reply that was skipped.
-inline constexpr std::string_view kReplyTooLarge =
-    "-OOM the command has run, but its reply does not fit the memory limit of the node that you are connected to\r\n";
-
 enum class Purpose : uint8_t {
   kCommands,
   kQuestions,  // that must not wait behind paused writes
@@ -98,6 +94,8 @@ class Upstream final : public EventHandler {
   void tell(std::string_view request);
   // From now on all that comes behind the greeting goes there, and only tell() may be used.
   void listen(std::function<void(std::string_view)> listener) { listener_ = std::move(listener); }
+  // At the end of this turn.
+  void flush_later();
   void flush();
 
   // Gives up on a node that the cluster agreed to have failed (null: that is no longer known), that does not let us
@@ -132,7 +130,6 @@ class Upstream final : public EventHandler {
   bool connect_to_self();
   bool connect_to(const cluster::NodeView& node);
   size_t give_scripts(const Message& message);
-  void flush_later();
   void read();
   void drain();
   bool write_from(resp::Buffer& bytes, uint64_t& written);

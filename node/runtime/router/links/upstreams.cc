@@ -12,10 +12,14 @@ Lease::~Lease() {
   pool_.give_back(upstream_, !spoiled_ && upstream_.idle());
 }
 
-Upstream& Upstreams::make(const NodeId& node, UpstreamKind kind) {
+uint32_t Upstreams::number_of(const NodeId& node) {
   const auto number = static_cast<uint32_t>(std::ranges::find(nodes_, node) - nodes_.begin());
   if (number == nodes_.size()) nodes_.push_back(node);
-  auto upstream = std::make_unique<Upstream>(worker_, *this, node, number, kind);
+  return number;
+}
+
+Upstream& Upstreams::make(const NodeId& node, UpstreamKind kind) {
+  auto upstream = std::make_unique<Upstream>(worker_, *this, node, number_of(node), kind);
   Upstream& made = *upstream;
   all_[&made] = std::move(upstream);
   return made;
@@ -70,12 +74,37 @@ bool Upstreams::is_given_up(Slot slot) {
   return outages_.has_lasted(worker_.view(), slot, worker_.config().router_max_wait, now());
 }
 
+// A node answers pings on a thread of its own, while its workers run long commands.
+bool Upstreams::shows_life(const NodeId& id) {
+  constexpr Millis kPingPeriod{200};
+  constexpr Millis kOldestPong{700};
+  const cluster::NodeView* node = worker_.view().find(id);
+  if (node == nullptr || node == &worker_.view().self()) return node != nullptr;
+  if (Instant& due = pings_due_[number_of(id)]; now() >= due) {
+    due = now() + kPingPeriod;
+    worker_.node().host.tell_core(cluster::SignOfLifeWanted{id});
+  }
+  return wall_now() - node->pong_received < kOldestPong;
+}
+
 Instant Upstreams::now() {
   if (!now_) now_ = monotonic_now();
   return *now_;
 }
 
+// An idle worker's next turn comes after a millisecond.
+void Upstreams::delay(Upstream& upstream) {
+  constexpr Micros kLeastDelay{500};
+  if (delayed_.empty()) delayed_until_ = now() + kLeastDelay;
+  if (!std::ranges::contains(delayed_, &upstream)) delayed_.push_back(&upstream);
+}
+
 bool Upstreams::flush() {
+  std::erase_if(delayed_, [this](Upstream* upstream) {
+    const bool is_due = now() >= delayed_until_ || std::ranges::contains(dirty_, upstream->node(), &Upstream::node);
+    if (is_due) upstream->flush_later();
+    return is_due;
+  });
   const bool any = !dirty_.empty();
   // Sending may fail, which may answer clients, whose next commands may be sent.
   while (!dirty_.empty()) {
@@ -116,6 +145,7 @@ void Upstreams::check() {
     if (view.find(upstream->node()) != nullptr) return false;
     dead_.push_back(upstream);
     recent_.clear();
+    std::erase(delayed_, upstream);
     return true;
   };
   std::erase_if(idle_, [&](const Idle& idle) { return drop_if_forgotten(idle.upstream); });

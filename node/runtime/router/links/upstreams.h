@@ -60,6 +60,8 @@ class Upstreams {
   Outages& outages() { return outages_; }
   // The slot's shard has been down for router-max-wait, so a command that it has not served waits no longer.
   bool is_given_up(Slot slot);
+  // Whether the node has just answered on the bus. A call makes this node ask it.
+  bool shows_life(const NodeId& id);
   Inquiries& inquiries() { return inquiries_; }
   const Inquiries& inquiries() const { return inquiries_; }
 
@@ -71,6 +73,10 @@ class Upstreams {
   // Read once in a turn.
   Instant now();
   void flush_later(Upstream& upstream) { dirty_.push_back(&upstream); }
+  // The link's bytes leave with the next message to its node, or after about a millisecond. It must be a shared one.
+  void delay(Upstream& upstream);
+  bool has_delays() const { return !delayed_.empty(); }
+  void end_delays() { delayed_until_ = {}; }
   // False: nothing was to be sent.
   bool flush();
   // Outside of the connections' own calls, and after flush().
@@ -80,6 +86,7 @@ class Upstreams {
  private:
   friend class Lease;
 
+  uint32_t number_of(const NodeId& node);
   Upstream& make(const NodeId& node, UpstreamKind kind);
   void end_plain_links();
   void give_back(Upstream& upstream, bool reusable);
@@ -92,6 +99,7 @@ class Upstreams {
   std::function<bool(Slot)> may_reopen_;
   std::optional<Instant> now_;
   std::vector<NodeId> nodes_;
+  std::unordered_map<uint32_t, Instant> pings_due_;  // by the node's number
   std::unordered_map<Upstream*, std::unique_ptr<Upstream>> all_;
   std::map<std::pair<NodeId, UpstreamKind>, Upstream*> shared_;
   std::vector<Upstream*> recent_;  // of shared_, by the node's index in the view
@@ -101,6 +109,8 @@ class Upstreams {
   };
   std::deque<Idle> idle_;  // in the order of their return
   std::vector<Upstream*> dirty_;
+  std::vector<Upstream*> delayed_;
+  Instant delayed_until_{};
   std::vector<Upstream*> dead_;
   Outages outages_;
 };

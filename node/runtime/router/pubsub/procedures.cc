@@ -24,8 +24,8 @@ std::string_view redirect_in(std::span<const std::string_view> args) {
 // Sets Session::redirect_found_at.
 Steps find_redirect(Job& job) {
   job.client->redirect_found_at.reset();
-  if (!redirects_to_other_node(*job.client, job.args)) co_return;
-  const std::string_view id = redirect_in(job.args);
+  if (!redirects_to_other_node(*job.client, job.command().args)) co_return;
+  const std::string_view id = redirect_in(job.command().args);
   std::vector<Call> calls = for_other_nodes(job, encode({"CLUSTER", "ROUTER", "INVALIDATE", id}));
   co_await job.at_nodes(calls, kNodePatience);
   for (const Call& call : calls) {
@@ -37,14 +37,14 @@ Steps find_redirect(Job& job) {
 
 // The job's request is the write's reply. Invalidations that arrive meanwhile queue behind that reply's place, so the
 // client reads both together.
-Steps await_invalidations(Job& job, Relay& relay) {
+Steps await_invalidations(Job& job, Relay& relay, std::string reply) {
   std::vector<NodeId> nodes;
   for (const auto& written : job.client->routed.wrote_at) nodes.push_back(job.upstreams.node_of(written.node));
   const uint64_t round = relay.ping(nodes);
   const auto has_answered = [&](const NodeId& node) { return relay.has_answered(node, round); };
   const Instant until = job.upstreams.now() + kNodePatience;
   while (!std::ranges::all_of(nodes, has_answered) && job.upstreams.now() < until) co_await job.sleep();
-  job.answer(job.request);
+  job.answer(reply);
 }
 
 bool redirects_to_other_node(const Connection& c, std::span<const std::string_view> args) {
@@ -54,9 +54,9 @@ bool redirects_to_other_node(const Connection& c, std::span<const std::string_vi
 }
 
 Steps open_relay(Job& job, Relay& relay) {
-  const Relay::Interest interest(relay, Relay::topics_of(*job.spec, job.args));
+  const Relay::Interest interest(relay, Relay::topics_of(*job.command().spec, job.command().args));
   const uint64_t round = relay.begin_round();
-  if (!job.spec->subscribes) co_await find_redirect(job);
+  if (!job.command().spec->subscribes) co_await find_redirect(job);
   const Instant until = job.upstreams.now() + kNodePatience;
   while (!relay.has_ended(round) && job.upstreams.now() < until) co_await job.sleep();
   job.proceed();

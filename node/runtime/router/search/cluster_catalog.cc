@@ -19,7 +19,8 @@ Steps copy_catalog(Job& job, search::CatalogPtr catalog, std::vector<Call>& shar
   for (Call& call : shards) call = {.message = copy, .route = Route(call.route.slot())};
   co_await job.at_owners(shards);
   for (const Call& call : shards) {
-    if (call.ok() && job.spec != nullptr && job.spec->has(commands::kWrite)) job.note_write_at(call.upstream);
+    if (call.ok() && job.command().spec != nullptr && job.command().spec->has(commands::kWrite))
+      job.note_write_at(call.upstream);
   }
 }
 
@@ -56,7 +57,7 @@ Status status_of(const Job& job, std::span<const Call> calls) {
   const auto failed = std::ranges::find_if_not(calls, &Call::ok);
   if (failed == calls.end()) return {};
   // That error says that the command has run, which is true only of this call.
-  if (failed->reply == kReplyTooLarge) return fail("OOM A shard's answer does not fit into the node's memory");
+  if (failed->fault == Fault::kReplyTooLarge) return fail("OOM A shard's answer does not fit into the node's memory");
   const Status supported = check_primaries(job);
   return supported ? fail(job.failure(*failed)) : supported;
 }

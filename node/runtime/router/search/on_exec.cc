@@ -7,11 +7,11 @@
 namespace guccho::runtime::procedures {
 
 Steps exec_with_searches(Job& job, ClusterCatalog& catalog, Procedure exec) {
-  const std::vector<commands::QueuedSearch>& searches = job.exec->searches;
+  const std::vector<commands::QueuedSearch>& searches = job.command().exec->searches;
   std::string others = "*0\r\n";
-  job.captures_answer = &others;
-  if (!job.exec->queue.empty() || !job.exec->watched.empty()) co_await exec(job);
-  job.captures_answer = nullptr;
+  job.answer_to = [&others](std::string_view answer) { others = answer; };
+  if (!job.command().exec->queue.empty() || !job.command().exec->watched.empty()) co_await exec(job);
+  job.answer_to = nullptr;
   if (!others.starts_with('*') || others.starts_with("*-")) co_return job.answer(others);
 
   resp::Elements replies(others);
@@ -21,11 +21,12 @@ Steps exec_with_searches(Job& job, ClusterCatalog& catalog, Procedure exec) {
     if (job.client == nullptr) co_return;
     while (replies.left() != 0 && count - replies.left() < place) whole += replies.next();
     std::string reply;
-    job.captures_answer = &reply;
-    job.set_command(*command.spec, views_of(command), Slot());
+    job.answer_to = [&reply](std::string_view answer) { reply = answer; };
+    JobCommand::Ptr transaction = job.set_command(JobCommand::of(*command.spec, views_of(command), Slot()));
     job.renew_deadline();
     co_await search_command(job, catalog);
-    job.captures_answer = nullptr;
+    job.answer_to = nullptr;
+    job.set_command(std::move(transaction));
     whole += has_room_for(2 * reply.size() + whole.size()) || whole.size() + reply.size() < SearchJob::kUncheckedBytes
                  ? reply
                  : fmt::format("-{}\r\n", kNoRoomForReply);

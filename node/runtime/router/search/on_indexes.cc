@@ -132,7 +132,7 @@ Status check_rights_to(const SearchJob& search, const Catalog& catalog, std::str
 }  // namespace
 
 Steps create_index(SearchJob& search) {
-  const Result<Definition> definition = search::parse_definition(search::Args(search.job.args).subspan(1));
+  const Result<Definition> definition = search::parse_definition(search::Args(search.job.command().args).subspan(1));
   search.status = check_definition(search, definition);
   if (!search.status) co_return;
   const ClusterCatalog::Change create = [&](const Catalog& catalog) { return with_new_index(catalog, *definition); };
@@ -145,7 +145,7 @@ Steps create_index(SearchJob& search) {
 }
 
 Steps alter_index(SearchJob& search) {
-  const search::Args args = search.job.args;
+  const search::Args args = search.job.command().args;
   if (!search::same_word(args[2], "SCHEMA") || !search::same_word(args[3], "ADD"))
     co_return search.fail("The index's name must be followed by SCHEMA ADD");
   search::DefinitionPtr previous;
@@ -168,8 +168,8 @@ Steps alter_index(SearchJob& search) {
 }
 
 Steps drop_index(SearchJob& search) {
-  const search::Args args = search.job.args;
-  const bool keeps_by_default = search.job.spec->search == commands::SearchAction::kDrop;
+  const search::Args args = search.job.command().args;
+  const bool keeps_by_default = search.job.command().spec->search == commands::SearchAction::kDrop;
   // Older versions of redis-py send an empty argument for the default.
   const bool has_option = args.size() > 2 && !args[2].empty();
   const bool deletes = has_option == keeps_by_default;
@@ -186,8 +186,8 @@ Steps drop_index(SearchJob& search) {
 }
 
 Steps change_alias(SearchJob& search) {
-  const search::Args args = search.job.args;
-  const commands::SearchAction action = search.job.spec->search;
+  const search::Args args = search.job.command().args;
+  const commands::SearchAction action = search.job.command().spec->search;
   const ClusterCatalog::Change change = [&](const Catalog& catalog) -> Result<CatalogPtr> {
     for (const std::string_view name : args.subspan(1)) {
       if (Status allowed = check_rights_to(search, catalog, name); !allowed) return std::unexpected(allowed.error());

@@ -49,7 +49,7 @@ Steps forward_to_cursor(SearchJob& search, uint64_t id) {
   std::vector<Call> calls;
   for (const cluster::NodeView& node : job.view().nodes) {
     if (!job.client->of_router && &node != &job.view().self() && Cursors::may_be_at(id, node.id))
-      calls.push_back({.message = {.request = job.request}, .alone = true, .node = node.id});
+      calls.push_back({.message = {.request = job.command().request}, .alone = true, .node = node.id});
   }
   co_await job.at_nodes(calls, job.time_left());
   const auto found = std::ranges::find_if(calls, &Call::ok);
@@ -70,18 +70,19 @@ Steps list_indexes(SearchJob& search) {
 Steps describe_index(SearchJob& search) {
   constexpr std::string_view kOptions[] = {"LOCAL",      "PRIMARY",    "CLUSTER",     "ALLSHARDS",
                                            "SOMESHARDS", "CONSISTENT", "INCONSISTENT"};
-  for (const std::string_view arg : search::Args(search.job.args).subspan(2)) {
+  for (const std::string_view arg : search::Args(search.job.command().args).subspan(2)) {
     if (std::ranges::none_of(kOptions, [arg](std::string_view option) { return search::same_word(arg, option); }))
       co_return search.fail("Unknown argument `" + search::excerpt(arg) + "`");
   }
-  search::Question question{.topic = search::Topic::kFigures, .args = {search.job.args[1]}};
+  search::Question question{.topic = search::Topic::kFigures, .args = {search.job.command().args[1]}};
   SearchJob::Answers answers;
   co_await search.ask_shards(std::move(question), answers);
   if (search.status) write_info(search.reply, *answers.question.definition, indexer::join_figures(answers.partials));
 }
 
 Steps list_tags(SearchJob& search) {
-  search::Question question{.topic = search::Topic::kTagValues, .args = {search.job.args[1], search.job.args[2]}};
+  search::Question question{.topic = search::Topic::kTagValues,
+                            .args = {search.job.command().args[1], search.job.command().args[2]}};
   SearchJob::Answers answers;
   co_await search.ask_shards(std::move(question), answers);
   Result<std::set<std::string_view>> tags;
@@ -100,9 +101,9 @@ Steps query_index(SearchJob& search) {
   Job& job = search.job;
   auto result = std::make_unique<Cursor>();
   auto kind = search::QueryKind::kSearch;
-  if (job.spec->search == commands::SearchAction::kAggregate) kind = search::QueryKind::kAggregate;
-  if (job.spec->search == commands::SearchAction::kHybrid) kind = search::QueryKind::kHybridText;
-  co_await search.run_query(search::Args(job.args).subspan(1), kind, *result);
+  if (job.command().spec->search == commands::SearchAction::kAggregate) kind = search::QueryKind::kAggregate;
+  if (job.command().spec->search == commands::SearchAction::kHybrid) kind = search::QueryKind::kHybridText;
+  co_await search.run_query(search::Args(job.command().args).subspan(1), kind, *result);
   if (!search.status) co_return;
   if (const std::optional<search::CursorOptions> options = result->request->cursor()) {
     result->options = *options;
@@ -114,7 +115,7 @@ Steps query_index(SearchJob& search) {
 
 Steps use_cursor(SearchJob& search) {
   Job& job = search.job;
-  search::ArgumentReader args(search::Args(job.args).subspan(2));
+  search::ArgumentReader args(search::Args(job.command().args).subspan(2));
   const std::string_view index = args.text();
   const auto id = static_cast<uint64_t>(args.integer(0, INT64_MAX));
   const auto count = static_cast<size_t>(args.consume("COUNT") ? args.integer(0, INT32_MAX) : 0);
@@ -130,7 +131,7 @@ Steps use_cursor(SearchJob& search) {
   std::unique_ptr<Cursor> cursor = job.worker.node().search.cursors().take(id, *definition);
   if (!cursor) {
     co_await forward_to_cursor(search, id);
-  } else if (job.spec->search == commands::SearchAction::kDeleteCursor) {
+  } else if (job.command().spec->search == commands::SearchAction::kDeleteCursor) {
     search.reply.ok();
   } else {
     co_await read_page(search, id, std::move(cursor), count);

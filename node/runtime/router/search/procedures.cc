@@ -11,7 +11,7 @@ namespace {
 
 Steps procedure_of(SearchJob& search) {
   using enum commands::SearchAction;
-  switch (search.job.spec->search) {
+  switch (search.job.command().spec->search) {
     case kCreate:
       return create_index(search);
     case kAlter:
@@ -44,14 +44,15 @@ Steps procedure_of(SearchJob& search) {
 // The command's latency includes the wait for the shards. Its total time does not, since each shard adds its own work.
 void count_call(SearchJob& search, uint64_t client, uint64_t nanos) {
   WorkerState& worker = search.job.worker;
-  const commands::CommandSpec& spec = *search.job.spec;
+  const commands::CommandSpec& spec = *search.job.command().spec;
   metrics::CommandStats& stats = worker.stats().commands[spec.id];
   stats.record(nanos, search.work_nanos);
   if (!search.status) stats.failed.add();
   if (!search.status && search.status.error().text == indexer::kTimeIsUp) worker.stats().search_timeouts.add();
   const commands::CommandCost cost{.micros = nanos / 1000, .reply_bytes = search.output.size()};
-  if (commands::may_be_logged(worker.config(), search.job.args.size(), search.job.request.size(), cost))
-    worker.node().command_logs.note(worker.config(), spec, search.job.args, cost, worker.now(), client);
+  if (commands::may_be_logged(worker.config(), search.job.command().args.size(), search.job.command().request.size(),
+                              cost))
+    worker.node().command_logs.note(worker.config(), spec, search.job.command().args, cost, worker.now(), client);
 }
 
 }  // namespace
@@ -60,21 +61,21 @@ Steps search_command(Job& job, ClusterCatalog& catalog) {
   const uint64_t began = nanos_now();
   const uint64_t client = job.client->id;
   SearchJob search(job, catalog);
-  if (job.client->db == Database() || job.spec->search == commands::SearchAction::kList) {
-    job.outlives_client = job.spec->has(commands::kWrite);
+  if (job.client->db == Database() || job.command().spec->search == commands::SearchAction::kList) {
+    job.outlives_client = job.command().spec->has(commands::kWrite);
     co_await procedure_of(search);
   } else {
     search.fail("Cannot create or use an index on db != 0");
   }
   constexpr size_t kUncheckedReply = size_t{32} << 10;
-  const bool lists =
-      job.spec->search == commands::SearchAction::kList || job.spec->search == commands::SearchAction::kDescribe;
+  const bool lists = job.command().spec->search == commands::SearchAction::kList ||
+                     job.command().spec->search == commands::SearchAction::kDescribe;
   if (lists && search.output.size() > kUncheckedReply && !has_room_for(search.output.size()))
     search.fail(kNoRoomForReply);
   count_call(search, client, nanos_now() - began);
   if (search.status) co_return job.answer(search.output.view());
-  const std::string error =
-      worded_for(search.library, search.status.error().text, job.args.size() > 1 ? job.args[1] : "");
+  const std::string error = worded_for(search.library, search.status.error().text,
+                                       job.command().args.size() > 1 ? job.command().args[1] : "");
   const std::string_view code = std::string_view(error).substr(0, error.find(' '));
   if (std::ranges::all_of(code, [](char letter) { return letter >= 'A' && letter <= 'Z'; })) co_return job.fail(error);
   // Most errors of search have no code, and some begin with a user's text. That must not become a metric's label.

@@ -66,7 +66,7 @@ Steps SearchJob::run_with_room(std::function<void()> work) {
 
 // The job keeps the new catalog, and a message with it for each shard, which the link copies.
 Steps SearchJob::change_catalog(ClusterCatalog::Change change) {
-  const uint64_t bytes = job.worker.node().search.catalog()->encoded().size() + job.request.size();
+  const uint64_t bytes = job.worker.node().search.catalog()->encoded().size() + job.command().request.size();
   memory_.release();
   deadline_ = monotonic_now() + job.worker.config().router_max_wait;
   co_await reserve(2 * bytes * (1 + job.worker.routes().shard_slots.size()),
@@ -79,16 +79,17 @@ Steps SearchJob::change_catalog(ClusterCatalog::Change change) {
 
 Status SearchJob::check_rights(const search::Definition& definition, acl::Access access) const {
   if (user_->unrestricted()) return {};
-  std::vector<std::string_view> words = job.args;
+  std::vector<std::string_view> words = job.command().args;
   std::vector<acl::Request::Key> keys;
   for (const std::string& prefix : definition.prefixes) {
     keys.push_back({.argument = static_cast<uint32_t>(words.size()), .access = access, .is_prefix = true});
     words.emplace_back(prefix);
   }
-  const acl::Verdict verdict = user_->check({.command = job.spec->id, .arguments = words, .keys = keys});
+  const acl::Verdict verdict = user_->check({.command = job.command().spec->id, .arguments = words, .keys = keys});
   if (verdict) return {};
   if (job.client != nullptr)
-    note_denial(*job.client, commands::denial_entry(*user_, *job.spec, words, verdict, acl::LogContext::kTopLevel));
+    note_denial(*job.client,
+                commands::denial_entry(*user_, *job.command().spec, words, verdict, acl::LogContext::kTopLevel));
   return guccho::fail("NOPERM User does not have the required permissions to query the index");
 }
 

@@ -3,19 +3,26 @@
 
 #include <unordered_map>
 
-#include "node/runtime/router/commit/script_fibers.h"
-#include "node/runtime/router/commit/span_batches.h"
+#include "node/runtime/router/commit/span_scheduler.h"
 #include "node/runtime/router/transactions/peeks.h"
 #include "node/runtime/router/transactions/remote_watches.h"
 
 namespace guccho::runtime {
 
 struct Coordinator {
-  ScriptFibers fibers;
-  SpanGroups groups;
-  SpanBatches batches{groups};
+  // For each command or transaction of a pipeline that runs in one job.
+  static constexpr size_t kMostKeysOfFollower = 16;
+  static constexpr size_t kMostBytesOfFollower = locks::Scheduler::kMostBytes / (Job::kMaxFollowers + 1);
+
+  Span::Shared shared;
+  SpanScheduler scheduler;
   Peeks peeks;
   std::unordered_map<uint64_t, RemoteWatches> watches;  // by client
+
+  // For the commands of such a job. The first one must not wait long for the slots of a later one.
+  Span pipeline_span(Job& job) {
+    return {.job = job, .shared = shared, .kind = Span::Kind::kJoined, .longest_wait = Millis(50)};
+  }
 
   RemoteWatches take_watches(const Connection& c) {
     auto found = watches.extract(c.id);

@@ -17,8 +17,8 @@ namespace {
 
 bool has_several_owners(const Job& job) {
   const auto& owners = job.view().slots->owner;
-  for (size_t i = 1; i < job.args.size(); i += static_cast<size_t>(job.spec->key_step)) {
-    if (owners[key_slot(job.args[i]).value] != owners[job.slot.value]) return true;
+  for (size_t i = 1; i < job.command().args.size(); i += static_cast<size_t>(job.command().spec->key_step)) {
+    if (owners[key_slot(job.command().args[i]).value] != owners[job.command().slot.value]) return true;
   }
   return false;
 }
@@ -35,11 +35,11 @@ std::optional<Micros> take_commit_age(Call& call) {
 // It answers, unless the command needs locks.
 Steps try_without_locks(Job& job) {
   constexpr int kMostReads = 2;
-  if (job.spec->has(commands::kWrite) && has_several_owners(job)) co_return;
+  if (job.command().spec->has(commands::kWrite) && has_several_owners(job)) co_return;
   for (int reads = 0; reads < kMostReads; ++reads) {
-    Split split(job);
+    Split split(job, job.command());
     const std::span<Call> calls = split.newest_calls();
-    if (calls.size() > 1 && job.spec->has(commands::kWrite)) co_return;  // slots without an owner
+    if (calls.size() > 1 && job.command().spec->has(commands::kWrite)) co_return;  // slots without an owner
     for (Call& call : calls) call.purpose = calls.size() > 1 ? Purpose::kAgedReads : Purpose::kCommands;
     const Instant began = job.upstreams.now();
     co_await job.at_owners(calls);
@@ -55,17 +55,18 @@ Steps try_without_locks(Job& job) {
 Steps try_with_locks(Job& job, Coordinator& coordinator) {
   job.worker.stats().router_spans.add();
   std::string reply;
-  const SpanCommand command(*job.spec, job.args, reply);
-  Span span(job, coordinator.fibers);
+  const SpanCommand command(*job.command().spec, job.command().args, reply);
+  Span span{job, coordinator.shared};
   span.has_fallback = true;
-  span.need(*job.spec, job.args);
-  const Span::Body body = [&command](Span& its_span) { return run_in_span(its_span, command); };
-  co_await coordinator.batches.run(span, body);
-  if (!span.is_good() && span.failure().starts_with("OOM") && job.spec->deletes_keys()) {
-    const Span::Body deferred = [&command](Span& its_span) { return spanning::delete_at_commit(its_span, command); };
+  span.need(*job.command().spec, job.command().args);
+  const Span::Body body = [&command](Attempt& attempt) { return run_in_span(attempt, command); };
+  co_await coordinator.scheduler.run(span, body, SpanScheduler::Sharing::kAnySlots);
+  if (lacks_memory(span.ending.fault) && job.command().spec->deletes_keys()) {
+    const Span::Body deferred = [&command](Attempt& attempt) { return spanning::delete_at_commit(attempt, command); };
     co_await span.run(deferred);
   }
-  if (!span.cannot_lock()) span.is_good() ? job.answer(reply) : job.fail(span.failure());
+  if (!span.ending.is_for(Ending::Cause::kCannotLock))
+    span.ending.is_good() ? job.answer(reply) : job.fail(span.ending.error);
 }
 
 bool has_whole_pairs(const commands::CommandSpec& spec, Words args) {
@@ -73,44 +74,33 @@ bool has_whole_pairs(const commands::CommandSpec& spec, Words args) {
 }
 
 Steps run_one(Job& job, Coordinator& coordinator) {
-  if (!has_whole_pairs(*job.spec, job.args))
-    co_return job.fail(fmt::format("ERR wrong number of arguments for '{}' command", job.spec->name));
+  if (!has_whole_pairs(*job.command().spec, job.command().args))
+    co_return job.fail(fmt::format("ERR wrong number of arguments for '{}' command", job.command().spec->name));
   const auto is_answered = [&job, place = job.sequence] { return job.client == nullptr || job.sequence != place; };
   if (isolates_commands(job.worker)) {
     co_await try_without_locks(job);
     if (!is_answered()) co_await try_with_locks(job, coordinator);
     if (is_answered()) co_return;
   }
-  Split split(job);
+  Split split(job, job.command());
   do {
     co_await job.at_owners(split.newest_calls());
   } while (split.refine());
   split.answer();
 }
 
-struct PipelinedCommand {
-  const commands::CommandSpec& spec;
-  std::string_view request;
-  std::vector<std::string_view> args;
-  std::string reply = {};
-};
-
-std::vector<PipelinedCommand> commands_of(const Job& job) {
-  std::vector<PipelinedCommand> all;
-  all.reserve(job.followers.size() + 1);
-  all.push_back({*job.spec, job.request, job.args});
-  for (const Job::Follower& follower : job.followers)
-    all.push_back({*follower.spec, follower.request, decode(follower.request)});
+std::vector<const JobCommand*> commands_of(const Job& job) {
+  std::vector<const JobCommand*> all{&job.command()};
+  for (const Job::Follower& follower : job.followers) all.push_back(follower.command.get());
   return all;
 }
 
 // It answers up to the first read that needs another try. The later ones must not be older than that one's result.
 Steps read_together(Job& job) {
-  const std::vector<PipelinedCommand> reads = commands_of(job);
   std::deque<Split> splits;
   std::vector<Call> calls;
-  for (const PipelinedCommand& read : reads) {
-    for (Call& call : splits.emplace_back(job, read.spec, read.request, read.args).newest_calls()) {
+  for (const JobCommand* read : commands_of(job)) {
+    for (Call& call : splits.emplace_back(job, *read).newest_calls()) {
       const cluster::NodeView* owner = call.route.next_node(job.view());
       if (owner == nullptr || !is_reachable(*owner)) co_return;
       call.node = owner->id;
@@ -134,25 +124,25 @@ Steps read_together(Job& job) {
   }
 }
 
-Steps run_commands(Span& span, std::span<PipelinedCommand> writes) {
-  for (PipelinedCommand& write : writes) {
-    const SpanCommand command(write.spec, write.args, write.reply);
-    if (span.is_good()) co_await run_in_span(span, command);
+Steps run_commands(Attempt& attempt, std::span<const JobCommand* const> writes, std::span<std::string> replies) {
+  for (size_t i = 0; i < writes.size() && attempt.is_good(); ++i) {
+    const SpanCommand command(*writes[i]->spec, writes[i]->args, replies[i]);
+    co_await run_in_span(attempt, command);
   }
 }
 
 // It answers all commands or none.
 Steps write_together(Job& job, Coordinator& coordinator) {
-  std::vector<PipelinedCommand> writes = commands_of(job);
-  Span span(job, coordinator.fibers);
-  span.is_shortcut = true;
-  for (const PipelinedCommand& write : writes) span.need(write.spec, write.args);
-  const Span::Body body = [&writes](Span& its_span) { return run_commands(its_span, writes); };
-  co_await coordinator.batches.run(span, body);
-  if (!span.is_good() && !span.is_uncertain()) co_return;
+  const std::vector<const JobCommand*> writes = commands_of(job);
+  std::vector<std::string> replies(writes.size());
+  Span span = coordinator.pipeline_span(job);
+  for (const JobCommand* write : writes) span.need(*write->spec, write->args);
+  const Span::Body body = [&](Attempt& attempt) { return run_commands(attempt, writes, replies); };
+  co_await coordinator.scheduler.run(span, body, SpanScheduler::Sharing::kAnySlots);
+  if (!span.ending.is_good() && !span.ending.is_for(Ending::Cause::kUncertain)) co_return;
   job.worker.stats().router_spans.add(writes.size());
-  if (span.is_good()) job.worker.stats().transaction_commits.add(writes.size() - 1);
-  for (const PipelinedCommand& write : writes) span.is_good() ? job.answer(write.reply) : job.fail(span.failure());
+  if (span.ending.is_good()) job.worker.stats().transaction_commits.add(writes.size() - 1);
+  for (const std::string& reply : replies) span.ending.is_good() ? job.answer(reply) : job.fail(span.ending.error);
 }
 
 bool can_be_joined(const commands::CommandSpec& spec, Words args) {
@@ -163,22 +153,22 @@ bool can_be_joined(const commands::CommandSpec& spec, Words args) {
 }  // namespace
 
 bool may_lead(const Job& job) {
-  return can_be_joined(*job.spec, job.args);
+  return can_be_joined(*job.command().spec, job.command().args);
 }
 
 bool may_follow(const Job& job, const commands::CommandSpec& spec, Words args) {
   const auto is_small = [](const commands::CommandSpec& command, Words words) {
-    return words.size() <= 1 + SpanBatches::kMaxKeysOfFollower * static_cast<size_t>(command.key_step) &&
-           resp::request_bytes(words) <= SpanBatches::kMaxBytesOfFollower;
+    return words.size() <= 1 + Coordinator::kMostKeysOfFollower * static_cast<size_t>(command.key_step) &&
+           resp::request_bytes(words) <= Coordinator::kMostBytesOfFollower;
   };
   return job.takes_followers() && can_be_joined(spec, args) &&
-         spec.has(commands::kWrite) == job.spec->has(commands::kWrite) && is_small(spec, args) &&
-         (!job.followers.empty() || is_small(*job.spec, job.args));
+         spec.has(commands::kWrite) == job.command().spec->has(commands::kWrite) && is_small(spec, args) &&
+         (!job.followers.empty() || is_small(*job.command().spec, job.command().args));
 }
 
 Steps each_key(Job& job, Coordinator& coordinator) {
   job.end_gathering();
-  if (!job.followers.empty() && job.spec->has(commands::kWrite)) {
+  if (!job.followers.empty() && job.command().spec->has(commands::kWrite)) {
     co_await write_together(job, coordinator);
   } else if (!job.followers.empty()) {
     co_await read_together(job);

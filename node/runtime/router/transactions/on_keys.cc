@@ -29,7 +29,7 @@ bool waits_for_ever(const commands::CommandSpec& spec, std::span<const std::stri
 Steps look_for_receipt(Job& job, Call& call, const std::string& receipt, Instant sent) {
   job.renew_deadline();
   const auto has_successor = [&] {
-    const cluster::NodeView* owner = job.view().owner_of(job.slot);
+    const cluster::NodeView* owner = job.view().owner_of(job.command().slot);
     return owner != nullptr && owner->id != call.node;
   };
   while (!has_successor()) {
@@ -39,7 +39,7 @@ Steps look_for_receipt(Job& job, Call& call, const std::string& receipt, Instant
   const auto age = std::chrono::ceil<Millis>(job.upstreams.now() - sent) + job.worker.config().router_max_wait;
   const std::string within = std::to_string(std::min<int64_t>(age.count(), INT32_MAX));
   Call question{.message = {.request = encode({"CLUSTER", "ROUTER", "TAKEN", receipt, within})},
-                .route = Route(job.slot),
+                .route = Route(job.command().slot),
                 .purpose = Purpose::kQuestions};
   co_await job.at_owner(question);
   if (question.ok() && resp::integer_of(question.reply) == 0) call.state = Call::State::kNotDone;
@@ -48,25 +48,26 @@ Steps look_for_receipt(Job& job, Call& call, const std::string& receipt, Instant
 }  // namespace
 
 Steps pin_stream_positions(Job& job, bool& failed) {
-  if (job.spec->spanning != commands::Spanning::kStreams || job.spec->has(commands::kWrite)) co_return;
+  if (job.command().spec->spanning != commands::Spanning::kStreams || job.command().spec->has(commands::kWrite))
+    co_return;
   std::vector<commands::KeyPosition> keys;
-  if (!commands::find_keys(*job.spec, job.args, keys) || keys.empty()) co_return;
+  if (!commands::find_keys(*job.command().spec, job.command().args, keys) || keys.empty()) co_return;
   const size_t first_key = keys.front().index;
   const auto is_block = [](std::string_view word) { return commands::equals_ignore_case("block", word); };
-  if (first_key + 2 * keys.size() != job.args.size()) co_return;
-  if (std::ranges::none_of(std::span(job.args).first(first_key), is_block)) co_return;
+  if (first_key + 2 * keys.size() != job.command().args.size()) co_return;
+  if (std::ranges::none_of(std::span(job.command().args).first(first_key), is_block)) co_return;
   std::vector<size_t> positions;
   std::vector<Call> calls;
-  for (size_t at = first_key + keys.size(); at < job.args.size(); ++at) {
-    if (job.args[at] != "$" && job.args[at] != "+") continue;
-    const std::string_view key = job.args[at - keys.size()];
+  for (size_t at = first_key + keys.size(); at < job.command().args.size(); ++at) {
+    if (job.command().args[at] != "$" && job.command().args[at] != "+") continue;
+    const std::string_view key = job.command().args[at - keys.size()];
     positions.push_back(at);
     calls.push_back(
         {.message = {.request = encode({"XREVRANGE", key, "+", "-", "COUNT", "1"})}, .route = Route(key_slot(key))});
   }
   if (calls.empty()) co_return;
   co_await job.at_owners(calls);
-  std::vector<std::string_view> args = job.args;
+  std::vector<std::string_view> args = job.command().args;
   for (size_t i = 0; i < calls.size(); ++i) {
     failed = calls[i].state != Call::State::kDone;
     if (failed) co_return job.answer(calls[i]);
@@ -78,15 +79,15 @@ Steps pin_stream_positions(Job& job, bool& failed) {
       args[positions[i]] = resp::text_of(resp::Elements(entries.next()).next());
     }
   }
-  job.request = encode(args);
-  job.args = decode(job.request);
+  job.set_command(JobCommand::of(*job.command().spec, args, job.command().slot));
 }
 
 Steps whole(Job& job, Coordinator& coordinator) {
-  if (job.uses.script_inspector.begins_with_locks(*job.spec, job.args)) co_return co_await across(job, coordinator);
-  Call call = job.call_of_command(job.slot);
+  if (job.uses.script_inspector.begins_with_locks(*job.command().spec, job.command().args))
+    co_return co_await across(job, coordinator);
+  Call call = job.call_of_command(job.command().slot);
   co_await job.at_owner(call);
-  if (call.keys_apart && may_span_primaries(job.worker)) co_return co_await across(job, coordinator);
+  if (call.keys_apart() && may_span_primaries(job.worker)) co_return co_await across(job, coordinator);
   job.answer(call);
 }
 
@@ -97,8 +98,8 @@ Steps blocking(Job& job, Coordinator& coordinator) {
   if (failed) co_return;
   job.jobs.count_as_blocked(job);
   if (job.client->socket.client_closed()) job.uses.connections.schedule(*job.client);  // which ends the wait
-  job.endless = waits_for_ever(*job.spec, job.args);
-  Call call = job.call_of_command(job.slot);
+  job.endless = waits_for_ever(*job.command().spec, job.command().args);
+  Call call = job.call_of_command(job.command().slot);
   call.alone = true;
   const std::string receipt = std::to_string(job.jobs.random().below(UINT32_MAX) + 1);
   if (call.message.writes && !job.worker.routes().has_other_server && !job.upstreams.retries_writes())
@@ -106,7 +107,7 @@ Steps blocking(Job& job, Coordinator& coordinator) {
   for (;;) {
     const Instant sent = job.upstreams.now();
     co_await job.at_owner(call);
-    if (call.keys_apart && may_span_primaries(job.worker) && job.interruption.empty())
+    if (call.keys_apart() && may_span_primaries(job.worker) && job.interruption.empty())
       co_return co_await blocking_across(job, coordinator);
     if (call.state != Call::State::kUnknown || !job.interruption.empty()) co_return job.answer(call);
     if (!call.preface.empty() && call.lease->upstream().is_marked())

@@ -13,11 +13,11 @@ namespace guccho::runtime::procedures {
 namespace {
 
 // Runs the command once. A failure is its reply.
-Steps run_once(SpanGroups& groups, Span& span, const SpanCommand& command, bool locks) {
-  const Span::Body body = [&command](Span& its_span) { return run_in_span(its_span, command); };
-  if (locks) co_await groups.run(span, body);
-  if (!locks || span.cannot_lock()) co_await span.run_unlocked(body);
-  if (!span.is_good()) command.reply = "-" + span.failure() + "\r\n";
+Steps run_once(SpanScheduler& scheduler, Span& span, const SpanCommand& command, bool locks) {
+  const Span::Body body = [&command](Attempt& attempt) { return run_in_span(attempt, command); };
+  if (locks) co_await scheduler.run(span, body, SpanScheduler::Sharing::kSameSlots);
+  if (!locks || span.ending.is_for(Ending::Cause::kCannotLock)) co_await span.run_unlocked(body);
+  if (!span.ending.is_good()) command.reply = "-" + span.ending.error + "\r\n";
 }
 
 void answer_with(Job& job, std::string_view reply) {
@@ -59,11 +59,11 @@ std::string_view last_delivered(std::string_view groups, std::string_view name) 
   return "0-0";
 }
 
-Steps ask_for_groups(Span& span, const SpanCommand& c, std::vector<std::string>& ids) {
-  co_await span.use(span.db(), resp::Version::kResp2);
+Steps ask_for_groups(Attempt& attempt, const SpanCommand& c, std::vector<std::string>& ids) {
+  co_await attempt.use(attempt.db(), resp::Version::kResp2);
   for (size_t i = 0; i < ids.size(); ++i) {
     const std::string_view words[] = {"XINFO", "GROUPS", c.key(i)};
-    span.add(c.slot(i), words, &ids[i]);
+    attempt.add(c.slot(i), words, &ids[i]);
   }
 }
 
@@ -72,7 +72,7 @@ Steps find_positions(Span& span, const SpanCommand& c, bool stands_in_line, std:
   const Words given = c.args.subspan(c.keys.front().index + c.keys.size());
   ids.assign(given.begin(), given.end());
   if (!c.spec.has(commands::kWrite) || stands_in_line) co_return;
-  const Span::Body body = [&](Span& /*span*/) { return ask_for_groups(span, c, ids); };
+  const Span::Body body = [&](Attempt& attempt) { return ask_for_groups(attempt, c, ids); };
   co_await span.run_unlocked(body);
   for (std::string& id : ids) id = std::string(last_delivered(id, *stream_option(c, "group")));
 }
@@ -103,7 +103,8 @@ std::vector<Peeks::Peek> peeks_for(const Span& span, const SpanCommand& c, std::
     farewell.emplace_back("0.001");
     if (ids.empty()) words.push_back(Peeks::kSeconds);
     for (const size_t i : ids.empty() ? std::span<const size_t>() : own) words.emplace_back(ids[i]);
-    peeks.push_back({span.caller.db, c.slot(own.front()), encode(words), stands_in_line ? encode(farewell) : ""});
+    peeks.push_back(
+        {span.caller.db, c.slot(own.front()), encode(words), stands_in_line ? encode(farewell) : "", !ids.empty()});
   }
   return peeks;
 }
@@ -123,22 +124,22 @@ std::vector<std::string_view> with_one_key(const SpanCommand& c, std::string_vie
 
 // A pop changes one key, so it needs no lock.
 bool takes_locks(const Job& job) {
-  return job.spec->split_move != nullptr ||
-         (job.spec->spanning == commands::Spanning::kStreams && isolates_commands(job.worker));
+  return job.command().spec->split_move != nullptr ||
+         (job.command().spec->spanning == commands::Spanning::kStreams && isolates_commands(job.worker));
 }
 
 // As on one server, the key that has woken a pop serves it. Its other keys may be reserved for other clients.
-Steps take_turn(SpanGroups& groups, Span& span, const SpanCommand& command, Peeks::Wait& wait) {
+Steps take_turn(SpanScheduler& scheduler, Span& span, const SpanCommand& command, Peeks::Wait& wait) {
   Job& job = span.job;
   const commands::RoutedClient before = job.routed_for;
   job.routed_for.id = span.caller.client_id;
   span.end_turn = [&wait] { wait.end_turn(); };
   if (takes_locks(job)) {
-    co_await run_once(groups, span, command, true);
+    co_await run_once(scheduler, span, command, true);
   } else {
     const std::vector<std::string_view> words = with_one_key(command, *wait.reserved_key());
     const SpanCommand reduced(command.spec, words, command.reply);
-    co_await run_once(groups, span, reduced, false);
+    co_await run_once(scheduler, span, reduced, false);
   }
   std::exchange(span.end_turn, {})();
   job.routed_for = before;
@@ -147,43 +148,44 @@ Steps take_turn(SpanGroups& groups, Span& span, const SpanCommand& command, Peek
 }  // namespace
 
 Steps across(Job& job, Coordinator& coordinator) {
-  job.worker.stats().commands[job.spec->id].cross_slot.add();
+  job.worker.stats().commands[job.command().spec->id].cross_slot.add();
   job.worker.stats().router_spans.add();
   std::string reply;
-  const SpanCommand command(*job.spec, job.args, reply);
-  Span span(job, coordinator.fibers);
-  span.need(*job.spec, job.args);
-  co_await run_once(coordinator.groups, span, command, true);
+  const SpanCommand command(*job.command().spec, job.command().args, reply);
+  Span span{job, coordinator.shared};
+  span.need(*job.command().spec, job.command().args);
+  co_await run_once(coordinator.scheduler, span, command, true);
   answer_with(job, reply);
 }
 
 Steps blocking_across(Job& job, Coordinator& coordinator) {
   job.jobs.end_blocking(job);
-  job.worker.stats().commands[job.spec->id].cross_slot.add();
+  job.worker.stats().commands[job.command().spec->id].cross_slot.add();
   job.worker.stats().router_spans.add();
   bool failed = false;
   co_await pin_stream_positions(job, failed);
   if (failed) co_return;
   const Instant began = job.upstreams.now();
   std::string reply;
-  const SpanCommand command(*job.spec, job.args, reply);
-  Span span(job, coordinator.fibers);
-  span.need(*job.spec, job.args);
-  span.has_fallback = job.spec->split_move == nullptr;
+  const SpanCommand command(*job.command().spec, job.command().args, reply);
+  Span span{job, coordinator.shared};
+  span.need(*job.command().spec, job.command().args);
+  span.has_fallback = job.command().spec->split_move == nullptr;
   std::vector<std::string> ids;
   std::optional<Peeks::Wait> wait;
   for (;;) {
     job.renew_deadline();
     if (wait && wait->reserved_key()) {
-      co_await take_turn(coordinator.groups, span, command, *wait);
+      co_await take_turn(coordinator.scheduler, span, command, *wait);
     } else {
-      co_await run_once(coordinator.groups, span, command, takes_locks(job));
+      co_await run_once(coordinator.scheduler, span, command, takes_locks(job));
     }
     const std::optional<Millis> timeout = is_null_reply(reply) ? timeout_of(span, command) : std::nullopt;
     if (!timeout || job.client == nullptr) co_return answer_with(job, reply);
     // An older owner would run XREADGROUP instead of peeking.
-    const bool stands_in_line = job.spec->has(commands::kWrite) && !job.worker.routes().has_other_server;
-    if (job.spec->spanning == commands::Spanning::kStreams) co_await find_positions(span, command, stands_in_line, ids);
+    const bool stands_in_line = job.command().spec->has(commands::kWrite) && !job.worker.routes().has_other_server;
+    if (job.command().spec->spanning == commands::Spanning::kStreams)
+      co_await find_positions(span, command, stands_in_line, ids);
     job.endless = *timeout == Millis(0);
     const auto is_late = [&] {
       return !job.endless && std::chrono::floor<Millis>(job.upstreams.now() - began) >= *timeout;

@@ -37,13 +37,13 @@ void answer_watch_broken(Job& job) {
 // Nothing: the job was answered.
 std::optional<Call> call_of_transaction(Job& job) {
   // It watched here, and the keys have left.
-  if (job.exec->watch) {
+  if (job.command().exec->watch) {
     answer_watch_broken(job);
     return std::nullopt;
   }
-  Call call{.message = {.commands = 0, .transaction = true}, .route = Route(job.slot), .is_exec = true};
+  Call call{.message = {.commands = 0, .transaction = true}, .route = Route(job.command().slot), .is_exec = true};
   resp::Buffer request;
-  for (const commands::QueuedCommand& q : job.exec->queue) {
+  for (const commands::QueuedCommand& q : job.command().exec->queue) {
     if (!runs_there(*q.spec)) continue;
     const std::vector<std::string_view> args = views_of(q);
     resp::append_request(request, args);
@@ -57,11 +57,11 @@ std::optional<Call> call_of_transaction(Job& job) {
 
 // Runs what is for this node, and puts its replies among those of the other one.
 std::string complete_here(Job& job, resp::Elements theirs) {
-  std::string reply = fmt::format("*{}\r\n", job.exec->queue.size());
+  std::string reply = fmt::format("*{}\r\n", job.command().exec->queue.size());
   Connection& c = *job.client;
   const auto tracking_at_exec = c.tracking;
   bool has_missed_keys = false;  // the router did not know of a CLIENT TRACKING ON before them
-  for (const commands::QueuedCommand& q : job.exec->queue) {
+  for (const commands::QueuedCommand& q : job.command().exec->queue) {
     has_missed_keys |= c.tracking != tracking_at_exec && !q.spec->keys.empty();
     const std::string_view there = runs_there(*q.spec) ? theirs.next() : "";
     if (q.spec->scope == commands::Scope::kRefused) {
@@ -78,10 +78,10 @@ std::string complete_here(Job& job, resp::Elements theirs) {
 }
 
 Steps answer_transaction(Job& job, Call& call) {
-  if (call.lease && selects(*job.exec)) call.lease->spoil();
+  if (call.lease && selects(*job.command().exec)) call.lease->spoil();
   bool needs_this_node = false;
   bool needs_section = false;
-  for (const commands::QueuedCommand& q : job.exec->queue) {
+  for (const commands::QueuedCommand& q : job.command().exec->queue) {
     needs_this_node |= runs_here(*q.spec);
     needs_section |= runs_here(*q.spec) && q.spec->where == commands::Where::kExclusive;
   }
@@ -128,7 +128,7 @@ Steps watch_at(Job& job, RemoteWatches& watches, const NodeId& owner, Words word
     call.alone = true;
     call.preface = encode({"UNWATCH"});  // what an earlier lease left
     co_await job.at_owner(call);
-    good = call.ok() || (call.keys_apart && may_span_primaries(job.worker));
+    good = call.ok() || (call.keys_apart() && may_span_primaries(job.worker));
     watches.at.push_back({owner, std::move(call.lease), call.generation, job.client->db, call.route.asks()});
   }
   watches.lost |= !call.ok();
@@ -136,19 +136,20 @@ Steps watch_at(Job& job, RemoteWatches& watches, const NodeId& owner, Words word
 }
 
 // With the locks held, no watched key can change any more. A watch counts only at the node that gave the lock.
-Steps check_watches(Span& span, RemoteWatches& watches, bool& hold) {
-  Job& job = span.job;
-  const auto is_locked_here = [&](Slot slot) { return span.holds_at(job.view().self().id, slot); };
-  const std::shared_ptr<Watch>& own = job.exec->watch;
+Steps check_watches(Attempt& attempt, RemoteWatches& watches, bool& hold) {
+  Job& job = attempt.job;
+  const auto is_locked_here = [&](Slot slot) { return attempt.locks.holds_at(job.view().self().id, slot); };
+  const std::shared_ptr<Watch>& own = job.command().exec->watch;
   hold =
       !watches.lost && (!own || (!own->is_broken(job.worker.now()) && std::ranges::all_of(own->slots, is_locked_here)));
   std::vector<Call> calls;
   for (RemoteWatch& watch : std::exchange(watches.at, {})) {
     hold = hold && watch.lease && watch.lease->upstream().generation() == watch.generation &&
-           span.holds_at(watch.lease->upstream().node());
+           attempt.locks.holds_at(watch.lease->upstream().node());
     if (!hold) co_return;
     Call& call = calls.emplace_back(Call{.message = {.commands = 0, .transaction = true}, .alone = true});
-    call.message.open_with(span.check_of_watch());
+    call.message.open_with(attempt.locks.part_for(attempt.locks.owners.front(), commands::Part::Step::kCheck,
+                                                  commands::Part::Need::kRead));
     call.kind = watch.lease->upstream().kind();
     call.node = watch.lease->upstream().node();
     call.lease = std::move(watch.lease);
@@ -158,29 +159,29 @@ Steps check_watches(Span& span, RemoteWatches& watches, bool& hold) {
 }
 
 // `replies` has a place for each command that does not run here.
-Steps run_queue(Span& span, const ExecJob& exec, std::vector<std::string>& replies) {
+Steps run_queue(Attempt& attempt, const ExecJob& exec, std::vector<std::string>& replies) {
   size_t at = 0;
-  span.in_exec = true;
+  attempt.in_exec = true;
   for (const commands::QueuedCommand& q : exec.queue) {
-    if (!runs_there(*q.spec) || !span.is_good()) continue;
+    if (!runs_there(*q.spec) || !attempt.is_good()) continue;
     const std::vector<std::string_view> args = views_of(q);
     const SpanCommand command(*q.spec, args, replies[at++]);
     // A later EVALSHA runs at this node.
     if (q.spec->fanout == commands::Fanout::kLoadScript)
-      (void)span.job.uses.script_inspector.evaluator().by_body(args[2]);
+      (void)attempt.job.uses.script_inspector.evaluator().by_body(args[2]);
     if (q.spec->role == commands::Role::kSelect) {
-      co_await select_in_span(span, args, command.reply);
+      co_await select_in_span(attempt, args, command.reply);
     } else {
-      co_await run_in_span(span, command);
+      co_await run_in_span(attempt, command);
     }
-    if (span.is_full()) co_await span.flush();
+    if (attempt.is_full()) co_await attempt.flush();
   }
-  span.in_exec = false;
+  attempt.in_exec = false;
 }
 
-Steps run_watched(Span& span, RemoteWatches& watches, bool& hold, const Span::Body& body) {
-  co_await check_watches(span, watches, hold);
-  if (hold) co_await body(span);
+Steps run_watched(Attempt& attempt, RemoteWatches& watches, bool& hold, const Span::Body& body) {
+  co_await check_watches(attempt, watches, hold);
+  if (hold) co_await body(attempt);
 }
 
 // The command names all its slots, and no reply decides what it does.
@@ -195,11 +196,11 @@ std::string array_of(std::span<const std::string> replies) {
 }
 
 Steps exec_across(Job& job, Coordinator& coordinator, RemoteWatches watches) {
-  const ExecJob& exec = *job.exec;
-  job.worker.stats().commands[job.spec->id].cross_slot.add();
+  const ExecJob& exec = *job.command().exec;
+  job.worker.stats().commands[job.command().spec->id].cross_slot.add();
   job.worker.stats().router_spans.add();
-  Span span(job, coordinator.fibers);
-  for (const commands::WatchedKey& key : exec.watched) span.need(key_slot(key.name), 0);
+  Span span{job, coordinator.shared};
+  for (const commands::WatchedKey& key : exec.watched) span.need(key_slot(key.name), {});
   size_t count = 0;
   for (const commands::QueuedCommand& q : exec.queue) {
     span.need(*q.spec, views_of(q));
@@ -207,32 +208,34 @@ Steps exec_across(Job& job, Coordinator& coordinator, RemoteWatches watches) {
   }
   std::vector<std::string> replies(count);
   bool watches_hold = true;
-  const Span::Body body = [&](Span& its_span) { return run_queue(its_span, exec, replies); };
-  const Span::Body watched = [&](Span& /*span*/) { return run_watched(span, watches, watches_hold, body); };
-  if (exec.watched.empty() && exec.queue.size() <= SpanBatches::kMaxSlots &&
-      std::ranges::all_of(exec.queue, is_simple)) {
-    co_await coordinator.batches.run(span, body);
-  } else if (exec.watched.empty()) {
-    co_await coordinator.groups.run(span, body);
+  const Span::Body body = [&](Attempt& attempt) { return run_queue(attempt, exec, replies); };
+  const Span::Body watched = [&](Attempt& attempt) { return run_watched(attempt, watches, watches_hold, body); };
+  using enum SpanScheduler::Sharing;
+  if (exec.watched.empty()) {
+    const bool is_short =
+        exec.queue.size() <= locks::Scheduler::kMostSlots / 2 && std::ranges::all_of(exec.queue, is_simple);
+    co_await coordinator.scheduler.run(span, body, is_short ? kAnySlots : kSameSlots);
   } else {
-    co_await span.run_once(watched);
+    span.kind = Span::Kind::kWatched;
+    co_await coordinator.scheduler.run(span, watched, kNever);
   }
   if (job.client == nullptr) co_return;
-  if (span.state() == Span::State::kFailed)
-    co_return job.fail(span.was_refused() ? exec_abort(span.failure()) : span.failure());
-  if (!watches_hold || !span.is_good()) co_return answer_watch_broken(job);
+  if (span.ending.state == Ending::State::kFailed)
+    co_return job.fail(span.ending.is_for(Ending::Cause::kRefused) ? exec_abort(span.ending.error) : span.ending.error);
+  if (!watches_hold || !span.ending.is_good()) co_return answer_watch_broken(job);
   Call whole{.state = Call::State::kDone, .reply = array_of(replies)};
   co_await answer_transaction(job, whole);
 }
 
 Steps exec_one(Job& job, Coordinator& coordinator) {
-  if (job.spans_primaries && may_span_primaries(job.worker)) co_return co_await exec_across(job, coordinator, {});
+  if (job.command().spans_primaries && may_span_primaries(job.worker))
+    co_return co_await exec_across(job, coordinator, {});
   std::optional<Call> call = call_of_transaction(job);
   if (!call) co_return;
-  call->alone = selects(*job.exec);
+  call->alone = selects(*job.command().exec);
   if (call->alone) call->preface = encode({"UNWATCH"});
   co_await job.at_owner(*call);
-  if (call->keys_apart && may_span_primaries(job.worker)) co_return co_await exec_across(job, coordinator, {});
+  if (call->keys_apart() && may_span_primaries(job.worker)) co_return co_await exec_across(job, coordinator, {});
   co_await answer_transaction(job, *call);
 }
 
@@ -244,7 +247,7 @@ bool can_be_joined(std::span<const commands::QueuedCommand> queue) {
     keys += q.spec->plain ? 1 : q.args.size() - 1;
     for (const std::string& word : q.args) bytes += word.size();
   }
-  return keys <= SpanBatches::kMaxKeysOfFollower && bytes <= SpanBatches::kMaxBytesOfFollower;
+  return keys <= Coordinator::kMostKeysOfFollower && bytes <= Coordinator::kMostBytesOfFollower;
 }
 
 struct PipelinedTransaction {
@@ -252,28 +255,27 @@ struct PipelinedTransaction {
   std::vector<std::string> replies = std::vector<std::string>(exec->queue.size());
 };
 
-Steps run_queues(Span& span, std::span<PipelinedTransaction> transactions) {
-  for (PipelinedTransaction& each : transactions) co_await run_queue(span, *each.exec, each.replies);
+Steps run_queues(Attempt& attempt, std::span<PipelinedTransaction> transactions) {
+  for (PipelinedTransaction& each : transactions) co_await run_queue(attempt, *each.exec, each.replies);
 }
 
 // It answers all transactions or none.
 Steps exec_together(Job& job, Coordinator& coordinator) {
-  std::vector<PipelinedTransaction> transactions{{job.exec.get()}};
-  for (const Job::Follower& follower : job.followers) transactions.push_back({follower.exec.get()});
-  Span span(job, coordinator.fibers);
-  span.is_shortcut = true;
+  std::vector<PipelinedTransaction> transactions{{job.command().exec.get()}};
+  for (const Job::Follower& follower : job.followers) transactions.push_back({follower.command->exec.get()});
+  Span span = coordinator.pipeline_span(job);
   for (const PipelinedTransaction& each : transactions) {
     for (const commands::QueuedCommand& q : each.exec->queue) span.need(*q.spec, views_of(q));
   }
-  const Span::Body body = [&transactions](Span& its_span) { return run_queues(its_span, transactions); };
-  co_await coordinator.batches.run(span, body);
-  if (!span.is_good() && !span.is_uncertain()) co_return;
+  const Span::Body body = [&transactions](Attempt& attempt) { return run_queues(attempt, transactions); };
+  co_await coordinator.scheduler.run(span, body, SpanScheduler::Sharing::kAnySlots);
+  if (!span.ending.is_good() && !span.ending.is_for(Ending::Cause::kUncertain)) co_return;
   metrics::WorkerStats& stats = job.worker.stats();
-  stats.commands[job.spec->id].cross_slot.add(transactions.size());
+  stats.commands[job.command().spec->id].cross_slot.add(transactions.size());
   stats.router_spans.add(transactions.size());
-  if (span.is_good()) stats.transaction_commits.add(transactions.size() - 1);
+  if (span.ending.is_good()) stats.transaction_commits.add(transactions.size() - 1);
   for (const PipelinedTransaction& each : transactions)
-    span.is_good() ? job.answer(array_of(each.replies)) : job.fail(span.failure());
+    span.ending.is_good() ? job.answer(array_of(each.replies)) : job.fail(span.ending.error);
 }
 
 }  // namespace
@@ -282,9 +284,10 @@ Steps watch(Job& job, Coordinator& coordinator) {
   RemoteWatches watches = coordinator.take_watches(*job.client);
   if (!std::exchange(job.client->transaction.watches_elsewhere, true)) watches = {};
   std::map<NodeId, std::vector<std::string_view>> by_owner;
-  for (const std::string_view key : std::span(job.args).subspan(1)) {
+  for (const std::string_view key : std::span(job.command().args).subspan(1)) {
     const cluster::NodeView* owner = job.view().owner_of(key_slot(key));
-    by_owner.try_emplace(owner != nullptr ? owner->id : NodeId(), 1, job.args[0]).first->second.push_back(key);
+    by_owner.try_emplace(owner != nullptr ? owner->id : NodeId(), 1, job.command().args[0])
+        .first->second.push_back(key);
   }
   bool good = true;
   for (const auto& [owner, words] : by_owner) {
@@ -307,13 +310,13 @@ bool may_follow(const Job& job, const commands::Transaction& transaction) {
 Steps exec(Job& job, Coordinator& coordinator) {
   job.end_gathering();
   if (!job.followers.empty()) co_await exec_together(job, coordinator);
-  if (job.captures_answer != nullptr) co_return co_await exec_one(job, coordinator);
+  if (job.answer_to) co_return co_await exec_one(job, coordinator);
   while (job.client != nullptr) co_await exec_one(job, coordinator);
 }
 
 Steps exec_watched(Job& job, Coordinator& coordinator) {
   RemoteWatches watches = coordinator.take_watches(*job.client);
-  if (may_span_primaries(job.worker) && (job.spans_primaries || watches.at.size() > 1)) {
+  if (may_span_primaries(job.worker) && (job.command().spans_primaries || watches.at.size() > 1)) {
     co_return co_await exec_across(job, coordinator, std::move(watches));
   }
   if (watches.lost || watches.at.size() != 1) co_return answer_watch_broken(job);
@@ -322,7 +325,7 @@ Steps exec_watched(Job& job, Coordinator& coordinator) {
   co_await on_connection_of(job, watches.at.front(), *call);
   const bool may_have_run =
       call->state == Call::State::kDone || (call->state == Call::State::kUnknown && call->message.writes);
-  if (!may_have_run || (call->keys_apart && may_span_primaries(job.worker))) co_return answer_watch_broken(job);
+  if (!may_have_run || (call->keys_apart() && may_span_primaries(job.worker))) co_return answer_watch_broken(job);
   co_await answer_transaction(job, *call);
 }
 

@@ -41,9 +41,7 @@ Steps Peeks::give_turn(Job& job, Wait& first, std::string_view key) {
 // After an error the keys may have other owners. A stream's group may be gone, which XREAD does not show.
 void Peeks::wake(Job& job, Waiters& waiters, const Peek& peek, const Call& call) {
   const bool is_idle = call.ok() && is_null_reply(call.reply);
-  const bool wakes_all =
-      !call.ok() || (is_idle && peek.farewell.empty() &&
-                     commands::resolve(decode(peek.request))->spanning == commands::Spanning::kStreams);
+  const bool wakes_all = !call.ok() || (is_idle && peek.farewell.empty() && peek.is_of_streams);
   for (bool wakes = wakes_all || !is_idle; wakes && !waiters.empty(); wakes = wakes_all) {
     Wait& first = *waiters.begin()->second;
     first.leave();

@@ -31,6 +31,7 @@ class Peeks {
     Slot slot;
     std::string request;
     std::string farewell;  // a short peek that only ends the reservations. Empty: this peek does not stand in line
+    bool is_of_streams = false;
     friend auto operator<=>(const Peek&, const Peek&) = default;
   };
 

@@ -41,20 +41,21 @@ Gathered take_big_sets(Gathered& values, std::string_view bound) {
   return big;
 }
 
-Steps load(Span& span, const SpanCommand& c, Gathered& values, Scratch& scratch) {
-  co_await gather(span, c, values);
-  if (has_failed(span, c, c.reply)) co_return;
+Steps load(Attempt& attempt, const SpanCommand& c, Gathered& values, Scratch& scratch) {
+  co_await gather(attempt, c, values);
+  if (has_failed(attempt, c, c.reply)) co_return;
   for (auto& [key, value] : values) {
-    if (value.exists() &&
-        has_failed(span, c,
-                   scratch.load(key, resp::text_of(value.payload), expiry_of(value, -span.clock_skew(key_slot(key))))))
+    if (value.exists() && has_failed(attempt, c,
+                                     scratch.load(key, resp::text_of(value.payload),
+                                                  expiry_of(value, -attempt.locks.clock_skew(key_slot(key))))))
       co_return;
     value = {};
   }
 }
 
 // Each big set gets only the members that `bound` has too, and one that `bound` lacks, so that its key exists.
-Steps load_common_members(Span& span, const SpanCommand& c, Gathered& big, std::string_view bound, Scratch& scratch) {
+Steps load_common_members(Attempt& attempt, const SpanCommand& c, Gathered& big, std::string_view bound,
+                          Scratch& scratch) {
   const std::string all = scratch.run({"ZUNION", "1", bound});
   std::vector<std::string_view> words(2);
   std::string stranger;
@@ -65,11 +66,11 @@ Steps load_common_members(Span& span, const SpanCommand& c, Gathered& big, std::
   for (auto& [key, value] : big) {
     words[0] = is_set(value) ? "SMISMEMBER" : "ZMSCORE";
     words[1] = key;
-    if (words.size() > 2) span.add(key_slot(key), words, &value.payload);
+    if (words.size() > 2) attempt.add(key_slot(key), words, &value.payload);
   }
-  co_await span.flush();
+  co_await attempt.flush();
   for (const auto& [key, value] : big) {
-    if (has_failed(span, c, value.payload)) co_return;
+    if (has_failed(attempt, c, value.payload)) co_return;
     is_set(value) ? scratch.run({"SADD", key, stranger}) : scratch.run({"ZADD", key, "0", stranger});
     resp::Elements found(value.payload);
     for (const std::string_view member : Words(words).subspan(2)) {
@@ -82,10 +83,10 @@ Steps load_common_members(Span& span, const SpanCommand& c, Gathered& big, std::
 }
 
 // A run on the copies shows which keys the patterns name. With LIMIT, those of GET depend on the values of those of BY.
-Steps load_pattern_keys(Span& span, const SpanCommand& c, Scratch& scratch) {
+Steps load_pattern_keys(Attempt& attempt, const SpanCommand& c, Scratch& scratch) {
   std::set<std::string> known;
   for (size_t i = 0; i < c.keys.size(); ++i) known.emplace(c.key(i));
-  while (!has_failed(span, c, c.reply)) {
+  while (!has_failed(attempt, c, c.reply)) {
     {
       store::Journal journal(store::Journal::WhenFull::kThrow, [](size_t, size_t) { return true; });
       const store::Journal::Scope journaled(&journal);
@@ -98,53 +99,53 @@ Steps load_pattern_keys(Span& span, const SpanCommand& c, Scratch& scratch) {
       if (const auto [place, is_new] = known.insert(key); is_new) values[keys.emplace_back(*place)];
     }
     if (keys.empty()) co_return;
-    co_await span.extend(keys);
-    if (!span.is_good()) co_return;
-    co_await measure(span, c, values);
-    co_await load(span, c, values, scratch);
+    co_await attempt.locks.extend(keys);
+    if (!attempt.is_good()) co_return;
+    co_await measure(attempt, c, values);
+    co_await load(attempt, c, values, scratch);
   }
 }
 
-Steps store_results(Span& span, const SpanCommand& c, Scratch& scratch) {
+Steps store_results(Attempt& attempt, const SpanCommand& c, Scratch& scratch) {
   std::string written;
   std::string expiry;
   const std::map<std::string, KeyEvent> changes = scratch.changed_keys();
   for (const auto& [key, event] : changes) {
     const Dumped result{.payload = scratch.run({"DUMP", key}), .expiry = scratch.run({"PEXPIRETIME", key})};
-    if (has_failed(span, c, result.payload)) co_return;
+    if (has_failed(attempt, c, result.payload)) co_return;
     std::vector<std::string_view> words{"DEL", key};
-    if (result.exists()) words = restore_words(key, result, span.clock_skew(key_slot(key)), expiry);
-    co_await add_as_event(span, words, event, &written);
-    co_await span.flush();
-    if (has_failed(span, c, written)) co_return;
+    if (result.exists()) words = restore_words(key, result, attempt.locks.clock_skew(key_slot(key)), expiry);
+    co_await add_as_event(attempt, words, event, &written);
+    co_await attempt.flush();
+    if (has_failed(attempt, c, written)) co_return;
   }
 }
 
 }  // namespace
 
-Steps combine(Span& span, const SpanCommand& c) {
+Steps combine(Attempt& attempt, const SpanCommand& c) {
   const bool sorts = c.spec.spanning == commands::Spanning::kSort;  // a pattern may name its destination
   Gathered values;
   for (const commands::KeyPosition& key : c.keys) {
     if (sorts || (key.flags & commands::kKeyAccess) != 0) values[c.args[key.index]];
   }
-  Scratch scratch(span.job, span.caller);
-  scratch.caller.resp = span.version();
-  scratch.caller.in_script = span.in_script;
-  if (sorts) scratch.now = span.clock();
+  Scratch scratch(attempt.job, attempt.caller);
+  scratch.caller.resp = attempt.version();
+  scratch.caller.in_script = attempt.in_script;
+  if (sorts) scratch.now = attempt.locks.clock();
   // A key that is only overwritten gets a stand-in, so that the handler tells when it deletes the key.
   for (size_t i = 0; i < c.keys.size(); ++i) {
     if (!values.contains(c.key(i))) scratch.run({"SET", c.key(i), ""});
   }
-  co_await measure(span, c, values);
+  co_await measure(attempt, c, values);
   const std::optional<std::string_view> bound = bounding_source(c, values);
   Gathered big = bound ? take_big_sets(values, *bound) : Gathered();
-  co_await load(span, c, values, scratch);
-  if (!big.empty() && !has_failed(span, c, c.reply)) co_await load_common_members(span, c, big, *bound, scratch);
-  if (sorts) co_await load_pattern_keys(span, c, scratch);
-  if (has_failed(span, c, c.reply)) co_return;
+  co_await load(attempt, c, values, scratch);
+  if (!big.empty() && !has_failed(attempt, c, c.reply)) co_await load_common_members(attempt, c, big, *bound, scratch);
+  if (sorts) co_await load_pattern_keys(attempt, c, scratch);
+  if (has_failed(attempt, c, c.reply)) co_return;
   c.reply = scratch.run(c.args);
-  if (!has_failed(span, c, c.reply)) co_await store_results(span, c, scratch);
+  if (!has_failed(attempt, c, c.reply)) co_await store_results(attempt, c, scratch);
 }
 
 }  // namespace guccho::runtime::spanning

@@ -1,4 +1,4 @@
-// Which way a command takes within a span.
+// Which way a command takes within an attempt.
 #include "node/runtime/router/transactions/span_commands.h"
 
 #include <algorithm>
@@ -11,19 +11,19 @@
 namespace guccho::runtime {
 namespace {
 
-using SpanningWay = Steps (*)(Span&, const SpanCommand&);
+using SpanningWay = Steps (*)(Attempt&, const SpanCommand&);
 
-Steps refuse_keys_apart(Span& /*span*/, const SpanCommand& c) {
+Steps refuse_keys_apart(Attempt& /*attempt*/, const SpanCommand& c) {
   co_return void(c.reply = "-" +
                            routing::cross_slot_advice(c.key(0), c.key(c.keys.size() - 1), routing::Apart::kPrimaries) +
                            "\r\n");
 }
 
 // An owner does not know that a script calls, for which BY gives a set a fixed order.
-bool sorts_on_copies(const Span& span, const SpanCommand& c) {
+bool sorts_on_copies(const Attempt& attempt, const SpanCommand& c) {
   const auto is_by = [](std::string_view word) { return commands::equals_ignore_case("by", word); };
-  return c.spec.spanning == commands::Spanning::kSort &&
-         (commands::has_patterns_beyond_slot(c.spec, c.args) || (span.in_script && std::ranges::any_of(c.args, is_by)));
+  return c.spec.spanning == commands::Spanning::kSort && (commands::has_patterns_beyond_slot(c.spec, c.args) ||
+                                                          (attempt.in_script && std::ranges::any_of(c.args, is_by)));
 }
 
 SpanningWay spanning_way_of(const commands::CommandSpec& spec) {
@@ -67,33 +67,33 @@ SpanCommand::SpanCommand(const commands::CommandSpec& its_spec, Words its_args, 
   if (spec.keys.empty() || !commands::find_keys(spec, args, keys)) keys.clear();
 }
 
-Steps run_in_span(Span& span, const SpanCommand& command) {
+Steps run_in_span(Attempt& attempt, const SpanCommand& command) {
   // Any script may reach other keys than it declares.
-  if (command.spec.spanning == commands::Spanning::kScript) co_return co_await spanning::script(span, command);
-  co_await span.use(span.db(), span.version());
-  if (reads_all_keys(command.spec)) co_return co_await spanning::read_all_keys(span, command);
-  if (clears_all_keys(command.spec)) co_return co_await spanning::clear_all_keys(span, command);
-  if (sorts_on_copies(span, command)) co_return co_await spanning::combine(span, command);
-  const Slot first = command.keys.empty() ? span.any_slot() : command.slot(0);
+  if (command.spec.spanning == commands::Spanning::kScript) co_return co_await spanning::script(attempt, command);
+  co_await attempt.use(attempt.db(), attempt.version());
+  if (reads_all_keys(command.spec)) co_return co_await spanning::read_all_keys(attempt, command);
+  if (clears_all_keys(command.spec)) co_return co_await spanning::clear_all_keys(attempt, command);
+  if (sorts_on_copies(attempt, command)) co_return co_await spanning::combine(attempt, command);
+  const Slot first = command.keys.empty() ? attempt.any_slot() : command.slot(0);
   const auto is_with_first = [&](const commands::KeyPosition& key) {
-    return span.group_of(key_slot(command.args[key.index])) == span.group_of(first);
+    return attempt.group_of(key_slot(command.args[key.index])) == attempt.group_of(first);
   };
-  if (std::ranges::all_of(command.keys, is_with_first)) co_return span.add(first, command.args, &command.reply);
+  if (std::ranges::all_of(command.keys, is_with_first)) co_return attempt.add(first, command.args, &command.reply);
   // Only RESTORE can stand for the event of STORE.
-  if (command.spec.spanning == commands::Spanning::kSort && span.job.worker.config().notify_keyspace_events != 0)
-    co_return co_await spanning::combine(span, command);
-  co_await spanning_way_of(command.spec)(span, command);
+  if (command.spec.spanning == commands::Spanning::kSort && attempt.job.worker.config().notify_keyspace_events != 0)
+    co_return co_await spanning::combine(attempt, command);
+  co_await spanning_way_of(command.spec)(attempt, command);
 }
 
-Steps select_in_span(Span& span, Words args, std::string& reply) {
+Steps select_in_span(Attempt& attempt, Words args, std::string& reply) {
   const std::optional<int64_t> number = commands::parse_integer(args[1]);
   if (!number || !std::in_range<int32_t>(*number))
     co_return void(reply = "-ERR value is not an integer or out of range\r\n");
-  if (*number < 0 || *number >= span.job.worker.config().database_count()) {
+  if (*number < 0 || *number >= attempt.job.worker.config().database_count()) {
     co_return void(reply = "-ERR DB index is out of range\r\n");
   }
   reply = "+OK\r\n";
-  co_await span.use(Database(static_cast<uint16_t>(*number)), span.version());
+  co_await attempt.use(Database(static_cast<uint16_t>(*number)), attempt.version());
 }
 
 }  // namespace guccho::runtime

@@ -1,10 +1,10 @@
-// One command within a span. A command whose keys lie on several primaries becomes commands for each of them.
+// One command within an attempt. A command whose keys lie on several primaries becomes commands for each of them.
 #pragma once
 
 #include <string>
 #include <vector>
 
-#include "node/runtime/router/commit/span.h"
+#include "node/runtime/router/commit/attempt.h"
 
 namespace guccho::runtime {
 
@@ -21,11 +21,11 @@ struct SpanCommand {
   std::string& reply;
 };
 
-// It never blocks. The reply may be written only by the span's next flush(). `command` need not last until then.
-Steps run_in_span(Span& span, const SpanCommand& command);
+// It never blocks. The reply may be written only by the attempt's next flush(). `command` need not last until then.
+Steps run_in_span(Attempt& attempt, const SpanCommand& command);
 
-// SELECT, for the later commands of the span.
-Steps select_in_span(Span& span, Words args, std::string& reply);
+// SELECT, for the later commands of the attempt.
+Steps select_in_span(Attempt& attempt, Words args, std::string& reply);
 
 inline bool is_error_reply(std::string_view reply) {
   return reply.starts_with('-');
@@ -38,29 +38,30 @@ inline bool is_null_reply(std::string_view reply) {
 namespace spanning {
 
 // ---- span_keys.cc: the command falls into commands for single keys ----
-Steps by_key(Span& span, const SpanCommand& c);
-// A DEL or UNLINK that is the span's only command. It takes more steps than by_key(), but no memory for the old values.
-Steps delete_at_commit(Span& span, const SpanCommand& c);
-Steps set_together(Span& span, const SpanCommand& c);
-Steps dry_run_first(Span& span, const SpanCommand& c);
-Steps pop_first(Span& span, const SpanCommand& c);
-Steps read_streams(Span& span, const SpanCommand& c);
+Steps by_key(Attempt& attempt, const SpanCommand& c);
+// A DEL or UNLINK that is the attempt's only command. It takes more steps than by_key(), but no memory for the old
+// values.
+Steps delete_at_commit(Attempt& attempt, const SpanCommand& c);
+Steps set_together(Attempt& attempt, const SpanCommand& c);
+Steps dry_run_first(Attempt& attempt, const SpanCommand& c);
+Steps pop_first(Attempt& attempt, const SpanCommand& c);
+Steps read_streams(Attempt& attempt, const SpanCommand& c);
 
 // ---- span_values.cc: elements or values travel. A destination is written before its source is changed ----
-Steps move_element(Span& span, const SpanCommand& c);
-Steps move_member(Span& span, const SpanCommand& c);
-Steps move_value(Span& span, const SpanCommand& c);
-Steps sort_and_store(Span& span, const SpanCommand& c);
+Steps move_element(Attempt& attempt, const SpanCommand& c);
+Steps move_member(Attempt& attempt, const SpanCommand& c);
+Steps move_value(Attempt& attempt, const SpanCommand& c);
+Steps sort_and_store(Attempt& attempt, const SpanCommand& c);
 
 // ---- span_combine.cc: the handler runs at the coordinator ----
-Steps combine(Span& span, const SpanCommand& c);
+Steps combine(Attempt& attempt, const SpanCommand& c);
 
 // ---- span_all_keys.cc: commands without keys that concern each primary ----
-Steps read_all_keys(Span& span, const SpanCommand& c);
-Steps clear_all_keys(Span& span, const SpanCommand& c);
+Steps read_all_keys(Attempt& attempt, const SpanCommand& c);
+Steps clear_all_keys(Attempt& attempt, const SpanCommand& c);
 
 // ---- span_script.cc ----
-Steps script(Span& span, const SpanCommand& c);
+Steps script(Attempt& attempt, const SpanCommand& c);
 
 }  // namespace spanning
 

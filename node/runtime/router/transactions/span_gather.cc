@@ -8,6 +8,21 @@
 
 namespace guccho::runtime::spanning {
 
+namespace {
+
+// The owner must still count the read, for eviction and for tracking.
+bool take_from_copy(Attempt& attempt, std::string_view key, Dumped& value) {
+  std::optional<std::string> payload = attempt.read_copy({"DUMP", key});
+  std::optional<std::string> type = attempt.read_copy({"TYPE", key});
+  std::optional<std::string> expiry = attempt.read_copy({"PEXPIRETIME", key});
+  if (!payload || !type || !expiry) return false;
+  value = {payload->size(), std::move(*type), std::move(*payload), std::move(*expiry)};
+  attempt.add({"TOUCH", key}, nullptr);
+  return true;
+}
+
+}  // namespace
+
 int64_t expiry_of(const Dumped& value, Millis clock_skew) {
   const int64_t expiry = resp::integer_of(value.expiry);
   int64_t shifted = 0;
@@ -22,57 +37,59 @@ std::vector<std::string_view> restore_words(std::string_view key, const Dumped& 
 }
 
 // A limit of the cluster is no error of the command's own, so it undoes the whole transaction.
-bool has_failed(Span& span, const SpanCommand& c, std::string_view reply) {
-  if (span.is_good() && (reply.starts_with("-OOM") || reply.starts_with("-CROSSSLOT")))
-    span.give_up(Span::Cause::kLimit, resp::text_of(reply));
+bool has_failed(Attempt& attempt, const SpanCommand& c, std::string_view reply) {
+  if (const Fault fault = fault_of(reply); attempt.is_good() && (lacks_memory(fault) || is_cross_slot(fault)))
+    attempt.give_up(Attempt::Cause::kLimit, resp::text_of(reply));
   const bool is_error = is_error_reply(reply);
   if (is_error) c.reply = reply;
-  return !span.is_good() || is_error;
+  return !attempt.is_good() || is_error;
 }
 
-// An event costs a step of its own, so the span sends none that nobody publishes.
-Steps add_as_event(Span& span, Words words, const KeyEvent& event, std::string* reply) {
+// An event costs a step of its own, so the attempt sends none that nobody publishes.
+Steps add_as_event(Attempt& attempt, Words words, const KeyEvent& event, std::string* reply) {
   const bool is_published =
-      (span.job.worker.config().notify_keyspace_events & (event.event_class | config::kNotifyGeneric)) != 0;
-  if (is_published) co_await span.flush_all();
-  span.add(key_slot(words[1]), words, reply);
-  if (is_published) co_await span.flush_as_event(event.event_class, event.name);
+      (attempt.job.worker.config().notify_keyspace_events & (event.event_class | config::kNotifyGeneric)) != 0;
+  if (is_published) co_await attempt.flush_all();
+  attempt.add(key_slot(words[1]), words, reply);
+  if (is_published) co_await attempt.flush_as_event(event.event_class, event.name);
 }
 
-Steps measure(Span& span, const SpanCommand& c, Gathered& values) {
+Steps measure(Attempt& attempt, const SpanCommand& c, Gathered& values) {
   c.reply.clear();
   for (auto& [key, value] : values) {
+    if (take_from_copy(attempt, key, value)) continue;
     const std::string_view words[] = {"MEMORY", "USAGE", key};
-    span.add(key_slot(key), words, &value.payload);
-    span.add({"TYPE", key}, &value.type);
-    if (span.is_full()) co_await span.flush();
+    attempt.add(key_slot(key), words, &value.payload);
+    attempt.add({"TYPE", key}, &value.type);
+    if (attempt.is_full()) co_await attempt.flush();
   }
-  co_await span.flush();
+  co_await attempt.flush();
   for (auto& [key, value] : values) {
-    if (has_failed(span, c, value.payload)) co_return;
-    value.bytes = static_cast<uint64_t>(resp::integer_of(value.payload));
+    if (has_failed(attempt, c, value.payload)) co_return;
+    if (value.expiry.empty()) value.bytes = static_cast<uint64_t>(resp::integer_of(value.payload));
   }
 }
 
-void check_size(Span& span, const SpanCommand& c, const Gathered& values) {
+void check_size(Attempt& attempt, const SpanCommand& c, const Gathered& values) {
   uint64_t bytes = 0;
   for (const auto& [key, value] : values) bytes += value.bytes;
   if (!has_room_for(4 * bytes)) {
-    has_failed(span, c,
+    has_failed(attempt, c,
                "-OOM the values of these keys do not fit the memory limit of the node that you are connected to\r\n");
   }
 }
 
-Steps gather(Span& span, const SpanCommand& c, Gathered& values) {
-  check_size(span, c, values);
-  if (has_failed(span, c, c.reply)) co_return;
+Steps gather(Attempt& attempt, const SpanCommand& c, Gathered& values) {
+  check_size(attempt, c, values);
+  if (has_failed(attempt, c, c.reply)) co_return;
   for (auto& [key, value] : values) {
-    span.add({"DUMP", key}, &value.payload);
-    span.add({"PEXPIRETIME", key}, &value.expiry);
-    if (span.is_full()) co_await span.flush();
+    if (!value.expiry.empty()) continue;
+    attempt.add({"DUMP", key}, &value.payload);
+    attempt.add({"PEXPIRETIME", key}, &value.expiry);
+    if (attempt.is_full()) co_await attempt.flush();
   }
-  co_await span.flush();
-  for (const auto& [key, value] : values) has_failed(span, c, value.payload);
+  co_await attempt.flush();
+  for (const auto& [key, value] : values) has_failed(attempt, c, value.payload);
 }
 
 }  // namespace guccho::runtime::spanning

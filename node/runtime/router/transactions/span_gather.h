@@ -11,7 +11,7 @@ namespace guccho::runtime::spanning {
 
 struct Dumped {
   uint64_t bytes = 0;  // by MEMORY USAGE
-  // The replies to TYPE, DUMP and PEXPIRETIME.
+  // The replies to TYPE, DUMP and PEXPIRETIME. measure() fills in all three if the value has come with its lock.
   std::string type = {};
   std::string payload = {};
   std::string expiry = {};
@@ -26,15 +26,15 @@ int64_t expiry_of(const Dumped& value, Millis clock_skew);
 std::vector<std::string_view> restore_words(std::string_view key, const Dumped& value, Millis clock_skew,
                                             std::string& expiry);
 // Returns whether the command is over, with that error as its reply.
-bool has_failed(Span& span, const SpanCommand& c, std::string_view reply);
+bool has_failed(Attempt& attempt, const SpanCommand& c, std::string_view reply);
 
 // Adds a RESTORE or DEL that stands for another command, whose keyspace event its owner announces.
-Steps add_as_event(Span& span, Words words, const KeyEvent& event, std::string* reply);
+Steps add_as_event(Attempt& attempt, Words words, const KeyEvent& event, std::string* reply);
 
 // For each of these, an error is the command's reply.
-Steps measure(Span& span, const SpanCommand& c, Gathered& values);
-void check_size(Span& span, const SpanCommand& c, const Gathered& values);
+Steps measure(Attempt& attempt, const SpanCommand& c, Gathered& values);
+void check_size(Attempt& attempt, const SpanCommand& c, const Gathered& values);
 // The values have been measured.
-Steps gather(Span& span, const SpanCommand& c, Gathered& values);
+Steps gather(Attempt& attempt, const SpanCommand& c, Gathered& values);
 
 }  // namespace guccho::runtime::spanning

@@ -1,4 +1,4 @@
-// A script or function whose keys lie on several primaries. Its commands run in the span, one after the other.
+// A script or function whose keys lie on several primaries. Its commands run in the attempt, one after the other.
 #include <algorithm>
 
 #include "node/base/clock.h"
@@ -78,7 +78,7 @@ std::string error_reply_of(std::string_view text) {
 // Serves the commands of one run of a script.
 class ScriptDriver {
  public:
-  ScriptDriver(Span& span, const FoundScript& found) : span_(span), found_(found) {}
+  ScriptDriver(Attempt& attempt, const FoundScript& found) : attempt_(attempt), found_(found) {}
   ~ScriptDriver() {
     if (busy_) node_.busy_scripts.remove(busy_);
   }
@@ -93,15 +93,15 @@ class ScriptDriver {
   // undone.
   void refuse(std::string_view error, std::string& reply) {
     reply = error_reply_of(error);
-    if (span_.in_exec || span_.has_effects()) span_.give_up(Span::Cause::kRefused, error);
+    if (attempt_.in_exec || attempt_.written_bytes() != 0) attempt_.give_up(Attempt::Cause::kRefused, error);
   }
   Steps ask_all_primaries(const commands::CommandSpec& spec, Words args, std::string& reply);
   Steps lock_keys(const SpanCommand& command);
   void judge_write(const SpanCommand& command);
 
-  Span& span_;
+  Attempt& attempt_;
   const FoundScript& found_;
-  NodeState& node_ = span_.job.worker.node();
+  NodeState& node_ = attempt_.job.worker.node();
   const Instant began_ = monotonic_now();
   Instant next_look_ = began_ + kScriptTurn;
   scripting::BusyScriptPtr busy_;
@@ -111,23 +111,24 @@ class ScriptDriver {
 };
 
 Steps ScriptDriver::ask_all_primaries(const commands::CommandSpec& spec, Words args, std::string& reply) {
-  if (!reads_all_keys(spec) && !may_span_all_keys(spec, span_.job.worker.routes()))
+  if (!reads_all_keys(spec) && !may_span_all_keys(spec, attempt_.job.worker.routes()))
     co_return refuse(routing::kNeedsOnePrimary, reply);
   found_.habits->note_spanning();
   const SpanCommand command(spec, args, reply);
-  co_await run_in_span(span_, command);
+  co_await run_in_span(attempt_, command);
 }
 
 Steps ScriptDriver::lock_keys(const SpanCommand& command) {
   std::vector<std::string_view> keys;
   for (size_t i = 0; i < command.keys.size(); ++i) {
-    if (!span_.holds(command.slot(i))) keys.push_back(command.key(i));
+    if (!attempt_.locks.holds(command.slot(i))) keys.push_back(command.key(i));
   }
   if (keys.empty()) co_return;
   found_.habits->note_spanning();
-  if (++extensions_ == kExtensionsToLockAll && span_.can_lock_all()) co_await span_.extend_to_all();
-  co_await span_.extend(keys);
-  if (span_.is_good() && std::ranges::all_of(keys, [this](std::string_view key) { return span_.holds(key_slot(key)); }))
+  if (++extensions_ == kExtensionsToLockAll && attempt_.locks.can_lock_all()) co_await attempt_.locks.extend_to_all();
+  co_await attempt_.locks.extend(keys);
+  if (attempt_.is_good() &&
+      std::ranges::all_of(keys, [this](std::string_view key) { return attempt_.locks.holds(key_slot(key)); }))
     co_return;
   command.reply = error_reply_of("ERR The script could not lock a key that it has not declared");
 }
@@ -142,7 +143,7 @@ void ScriptDriver::judge_write(const SpanCommand& command) {
   for (size_t i = 0; i < command.keys.size() && refusal.empty(); ++i) {
     if ((command.keys[i].flags & commands::kKeyRO) != 0 && command.spec.spanning != commands::Spanning::kStreams)
       continue;
-    refusal = span_.refusal_at(command.slot(i), flags);
+    refusal = attempt_.refusal_at(command.slot(i), flags);
   }
   refusal.empty() ? void(has_written_ = true) : refuse(refusal, command.reply);
 }
@@ -151,72 +152,74 @@ Steps ScriptDriver::serve(const ScriptFiber::Command& asked, std::string& reply)
   using commands::Scope;
   const commands::CommandSpec* spec = commands::resolve(asked.args);
   const bool read_only = found_.call.read_only || found_.has(scripting::kNoWrites);
-  std::string error = why_script_may_not(node_, span_.caller, spec, asked.args, read_only);
+  std::string error = why_script_may_not(node_, attempt_.caller, spec, asked.args, read_only);
   if (error.empty() && spec->scope == Scope::kRefused) error = commands::kNoClusterSupport;
   if (!error.empty()) co_return void(reply = error_reply_of(error));
-  if (spec->role == commands::Role::kSelect) co_return co_await select_in_span(span_, asked.args, reply);
-  span_.use_later(span_.db(), asked.version);
+  if (spec->role == commands::Role::kSelect) co_return co_await select_in_span(attempt_, asked.args, reply);
+  attempt_.use_later(attempt_.db(), asked.version);
   if (spec->scope == Scope::kAllShards || spec->scope == Scope::kOnePrimary)
     co_return co_await ask_all_primaries(*spec, asked.args, reply);
   const SpanCommand command(*spec, asked.args, reply);
   co_await lock_keys(command);
   if (reply.empty() && spec->has(commands::kWrite)) judge_write(command);
   if (!reply.empty()) co_return;
-  co_await run_in_span(span_, command);
-  co_await span_.flush();
+  co_await run_in_span(attempt_, command);
+  co_await attempt_.flush();
 }
 
 Steps ScriptDriver::look_at_time() {
   if (monotonic_now() < next_look_) co_return;
-  co_await span_.job.yield();
+  co_await attempt_.job.yield();
   const Instant now = monotonic_now();
   next_look_ = now + kScriptTurn;
-  if (!busy_ && now - began_ >= span_.job.worker.config().busy_reply_threshold) {
+  if (!busy_ && now - began_ >= attempt_.job.worker.config().busy_reply_threshold) {
     busy_ = std::make_shared<scripting::BusyScript>();
     busy_->is_function = found_.call.kind == ScriptCall::Kind::kFunction;
     busy_->yields = true;
     node_.busy_scripts.add(busy_);
   }
-  if (busy_ && busy_->killed()) span_.give_up(Span::Cause::kKilled, "ERR " + std::string(busy_->kill_text()));
+  if (busy_ && busy_->killed()) attempt_.give_up(Attempt::Cause::kKilled, "ERR " + std::string(busy_->kill_text()));
   if (now - began_ >= kLongestScript)
-    span_.give_up(Span::Cause::kLimit, "ERR A script on keys of several primaries may run for 30 s at most");
+    attempt_.give_up(Attempt::Cause::kLimit, "ERR A script on keys of several primaries may run for 30 s at most");
 }
 
 }  // namespace
 
 // It takes a fiber only when it has its locks. Else the scripts that wait for locks could have all fibers.
-Steps script(Span& span, const SpanCommand& c) {
-  Job& job = span.job;
+Steps script(Attempt& attempt, const SpanCommand& c) {
+  if (!attempt.require_locks()) co_return;
+  Job& job = attempt.job;
   const FoundScript found = find_script(job, c);
   if (const std::string_view error = refusal_of_script(found); !error.empty())
     co_return void(c.reply = error_reply_of(error));
-  std::unique_ptr<ScriptFiber> fiber = span.fibers.take(job);
+  std::unique_ptr<ScriptFiber> fiber = attempt.fibers.take(job);
   // Each running script ends within this time.
   const Instant end = monotonic_now() + kLongestScript;
-  for (; !fiber && monotonic_now() < end; fiber = span.fibers.take(job)) co_await job.sleep();
+  for (; !fiber && monotonic_now() < end; fiber = attempt.fibers.take(job)) co_await job.sleep();
   if (!fiber)
-    co_return span.give_up(Span::Cause::kLimit,
-                           "TRYAGAIN Too many scripts on keys of several primaries are running; nothing was written");
-  const Database db = span.db();
-  const resp::Version version = span.version();
-  ScriptDriver driver(span, found);
-  span.in_script = true;
+    co_return attempt.give_up(
+        Attempt::Cause::kLimit,
+        "TRYAGAIN Too many scripts on keys of several primaries are running; nothing was written");
+  const Database db = attempt.db();
+  const resp::Version version = attempt.version();
+  ScriptDriver driver(attempt, found);
+  attempt.in_script = true;
   fiber->begin({.call = found.call,
                 .body = found.script ? std::string_view(found.script->body) : "",
                 .version = version,
-                .user = span.caller.user});
+                .user = attempt.caller.user});
   while (fiber->runs()) {
     std::string reply;
     if (fiber->command()) co_await driver.serve(*fiber->command(), reply);
     co_await driver.look_at_time();
-    span.is_good() ? fiber->resume(reply) : fiber->cancel();
+    attempt.is_good() ? fiber->resume(reply) : fiber->cancel();
   }
-  span.in_script = false;
+  attempt.in_script = false;
   c.reply = fiber->take_reply();
-  span.fibers.give_back(job, std::move(fiber));
+  attempt.fibers.give_back(job, std::move(fiber));
   if (is_error_reply(c.reply) && c.reply.contains(scripting::kNoRoomForScript))
-    span.give_up(Span::Cause::kLimit, scripting::kNoRoomForScript);
-  span.use_later(db, version);
+    attempt.give_up(Attempt::Cause::kLimit, scripting::kNoRoomForScript);
+  attempt.use_later(db, version);
 }
 
 }  // namespace guccho::runtime::spanning

@@ -38,66 +38,66 @@ CopyTarget copy_target_of(const SpanCommand& c, Database db) {
 
 }  // namespace
 
-Steps move_element(Span& span, const SpanCommand& c) {
-  c.reply = Scratch(span.job, span.caller).run(c.args);
+Steps move_element(Attempt& attempt, const SpanCommand& c) {
+  c.reply = Scratch(attempt.job, attempt.caller).run(c.args);
   if (is_error_reply(c.reply)) co_return;
   const commands::ElementMove move = c.spec.split_move(c.args);
-  span.add(c.slot(0), move.peek, &c.reply);
-  co_await span.flush();
-  if (has_failed(span, c, c.reply) || is_null_reply(c.reply)) co_return;
+  attempt.add(c.slot(0), move.peek, &c.reply);
+  co_await attempt.flush();
+  if (has_failed(attempt, c, c.reply) || is_null_reply(c.reply)) co_return;
   std::string pushed;
-  span.add(c.slot(1), move.put(resp::text_of(c.reply)), &pushed);
-  co_await span.flush();
-  if (!has_failed(span, c, pushed)) span.add(c.slot(0), move.take, &c.reply);
+  attempt.add(c.slot(1), move.put(resp::text_of(c.reply)), &pushed);
+  co_await attempt.flush();
+  if (!has_failed(attempt, c, pushed)) attempt.add(c.slot(0), move.take, &c.reply);
 }
 
-Steps move_member(Span& span, const SpanCommand& c) {
+Steps move_member(Attempt& attempt, const SpanCommand& c) {
   const commands::ElementMove move = c.spec.split_move(c.args);
   std::string source;
   std::string target;
-  span.add({"SCARD", c.key(0)}, &source);
-  span.add(c.slot(0), move.peek, &c.reply);
-  span.add({"SCARD", c.key(1)}, &target);
-  co_await span.flush();
-  if (has_failed(span, c, source) || resp::integer_of(source) == 0) co_return;
-  if (has_failed(span, c, target) || resp::integer_of(c.reply) == 0) co_return;
-  span.add(c.slot(1), move.put(*move.named), &target);
-  co_await span.flush();
-  if (!has_failed(span, c, target)) span.add(c.slot(0), move.take, &c.reply);
+  attempt.add({"SCARD", c.key(0)}, &source);
+  attempt.add(c.slot(0), move.peek, &c.reply);
+  attempt.add({"SCARD", c.key(1)}, &target);
+  co_await attempt.flush();
+  if (has_failed(attempt, c, source) || resp::integer_of(source) == 0) co_return;
+  if (has_failed(attempt, c, target) || resp::integer_of(c.reply) == 0) co_return;
+  attempt.add(c.slot(1), move.put(*move.named), &target);
+  co_await attempt.flush();
+  if (!has_failed(attempt, c, target)) attempt.add(c.slot(0), move.take, &c.reply);
 }
 
-Steps move_value(Span& span, const SpanCommand& c) {
+Steps move_value(Attempt& attempt, const SpanCommand& c) {
   const bool copies = !c.spec.renames();
-  const std::string without_source = Scratch(span.job, span.caller).run(c.args);
-  if (copies && has_failed(span, c, without_source)) co_return;
+  const std::string without_source = Scratch(attempt.job, attempt.caller).run(c.args);
+  if (copies && has_failed(attempt, c, without_source)) co_return;
   Gathered values{{c.key(0), {}}};
-  co_await measure(span, c, values);
-  co_await gather(span, c, values);
-  if (has_failed(span, c, c.reply)) co_return;
+  co_await measure(attempt, c, values);
+  co_await gather(attempt, c, values);
+  if (has_failed(attempt, c, c.reply)) co_return;
   const Dumped& value = values.begin()->second;
   if (!value.exists()) co_return void(c.reply = without_source);
-  const Database home = span.db();
+  const Database home = attempt.db();
   const CopyTarget target = copy_target_of(c, home);
   std::string expiry;
-  const Millis skew = span.clock_skew(c.slot(1)) - span.clock_skew(c.slot(0));
+  const Millis skew = attempt.locks.clock_skew(c.slot(1)) - attempt.locks.clock_skew(c.slot(0));
   std::vector<std::string_view> words = restore_words(c.key(1), value, skew, expiry);
   if (!target.replaces) words.pop_back();
   std::string restored;
-  co_await span.use(target.db, span.version());
+  co_await attempt.use(target.db, attempt.version());
   const KeyEvent arrival{config::kNotifyGeneric, copies ? "copy_to" : "rename_to"};
-  co_await add_as_event(span, words, arrival, &restored);
-  co_await span.flush();
-  co_await span.use(home, span.version());
-  if (restored.starts_with("-BUSYKEY")) co_return void(c.reply = ":0\r\n");
-  if (has_failed(span, c, restored)) co_return;
+  co_await add_as_event(attempt, words, arrival, &restored);
+  co_await attempt.flush();
+  co_await attempt.use(home, attempt.version());
+  if (fault_of(restored) == Fault::kKeyExists) co_return void(c.reply = ":0\r\n");
+  if (has_failed(attempt, c, restored)) co_return;
   const KeyEvent departure{config::kNotifyGeneric, "rename_from"};
   words = {"DEL", c.key(0)};
-  if (!copies) co_await add_as_event(span, words, departure, nullptr);
+  if (!copies) co_await add_as_event(attempt, words, departure, nullptr);
   c.reply = always_replaces(c.spec) ? "+OK\r\n" : ":1\r\n";
 }
 
 // The source's owner sorts, since it has the keys of the patterns.
-Steps sort_and_store(Span& span, const SpanCommand& c) {
+Steps sort_and_store(Attempt& attempt, const SpanCommand& c) {
   std::vector<std::string_view> words{c.args[0], c.args[1]};
   for (size_t i = 2; i < c.args.size();) {
     const auto is = [&](std::string_view word) { return commands::equals_ignore_case(word, c.args[i]); };
@@ -110,19 +110,19 @@ Steps sort_and_store(Span& span, const SpanCommand& c) {
     i += width;
   }
   Gathered source{{c.key(0), {}}};
-  co_await measure(span, c, source);
-  check_size(span, c, source);
-  if (has_failed(span, c, c.reply)) co_return;
+  co_await measure(attempt, c, source);
+  check_size(attempt, c, source);
+  if (has_failed(attempt, c, c.reply)) co_return;
   std::string sorted;
-  span.add(c.slot(0), words, &sorted);
-  co_await span.flush();
-  if (has_failed(span, c, sorted)) co_return;
+  attempt.add(c.slot(0), words, &sorted);
+  co_await attempt.flush();
+  if (has_failed(attempt, c, sorted)) co_return;
   const size_t target = c.keys.size() - 1;
   words = {"RPUSH", c.key(target)};
   for (resp::Elements elements(sorted); elements.left() != 0;) words.push_back(resp::text_of(elements.next()));
-  span.add({"DEL", c.key(target)}, nullptr);
+  attempt.add({"DEL", c.key(target)}, nullptr);
   c.reply = ":0\r\n";
-  if (words.size() > 2) span.add(c.slot(target), words, &c.reply);
+  if (words.size() > 2) attempt.add(c.slot(target), words, &c.reply);
 }
 
 }  // namespace guccho::runtime::spanning

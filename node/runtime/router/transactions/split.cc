@@ -10,14 +10,13 @@
 
 namespace guccho::runtime {
 
-Split::Split(Job& job, const commands::CommandSpec& spec, std::string_view request,
-             std::span<const std::string_view> args)
+Split::Split(Job& job, const JobCommand& command)
     : job_(job),
-      spec_(spec),
-      request_bytes_(request.size()),
-      args_(args),
-      step_(static_cast<size_t>(spec.key_step)),
-      part_of_((args.size() - 1 - spec.shared_arguments()) / step_) {
+      spec_(*command.spec),
+      request_bytes_(command.request.size()),
+      args_(command.args),
+      step_(static_cast<size_t>(spec_.key_step)),
+      part_of_((args_.size() - 1 - spec_.shared_arguments()) / step_) {
   // An older shard takes one slot at a time.
   const RouteTable& routes = job.worker.routes();
   calls_.reserve(routes.shard_slots.size());
@@ -41,8 +40,7 @@ bool Split::refine() {
   for (size_t i = 0; i < part_of_.size(); ++i) {
     const Call& call = calls_[part_of_[i]];
     const Grain grain = parts_[part_of_[i]].grain;
-    if (call.state != Call::State::kRefused && !(grain == Grain::kNode && call.reply.starts_with("-CROSSSLOT")))
-      continue;
+    if (call.state != Call::State::kRefused && !(grain == Grain::kNode && is_cross_slot(call.fault))) continue;
     --parts_[part_of_[i]].keys;
     const Slot slot = key_slot(key(i));
     grain == Grain::kNode ? assign(i, slot, of_slot[slot], Grain::kSlot) : assign(i, slot, of_key[key(i)], Grain::kKey);
@@ -74,7 +72,7 @@ void Split::assign(size_t i, Slot slot, std::optional<uint32_t>& part, Grain gra
     part = static_cast<uint32_t>(calls_.size());
     calls_.push_back({.message = {.writes = spec_.has(commands::kWrite)},
                       .route = Route(slot),
-                      .stops_at = grain == Grain::kKey ? "" : "-TRYAGAIN Multiple keys"});
+                      .stops_at = grain == Grain::kKey ? Fault::kNone : Fault::kKeysMoving});
     parts_.push_back({grain});
   }
   part_of_[i] = *part;

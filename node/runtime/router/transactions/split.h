@@ -7,9 +7,8 @@ namespace guccho::runtime {
 
 class Split {
  public:
-  // `args` lie in `request`, which must outlive this object.
-  Split(Job& job, const commands::CommandSpec& spec, std::string_view request, std::span<const std::string_view> args);
-  explicit Split(Job& job) : Split(job, *job.spec, job.request, job.args) {}
+  // `command` must last until answer().
+  Split(Job& job, const JobCommand& command);
 
   std::span<Call> newest_calls() { return std::span(calls_).subspan(first_new_); }
   // Cuts the parts finer that a node could not take whole, since a slot moves. False: there are none.

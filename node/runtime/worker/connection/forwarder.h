@@ -18,6 +18,7 @@ class Forwarder {
     kHere,   // as on the cluster port
     kAway,   // take() or take_exec(), unless it is only being queued
     kLater,  // dispatch it again when the connection has nothing outstanding
+    kHeld,   // only from choose(): the router holds the connection, and will release it
   };
 
   virtual ~Forwarder() = default;
@@ -67,6 +68,8 @@ class Forwarder {
   virtual void flush() = 0;
   // Whether step() has work soon: the loop then sleeps at most kTick.
   virtual bool active() const = 0;
+  // Whether flush() has kept messages back: the loop then sleeps at most a millisecond.
+  virtual bool has_delayed_messages() const = 0;
   virtual void step() = 0;
 };
 

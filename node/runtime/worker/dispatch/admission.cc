@@ -301,6 +301,7 @@ struct Way : Check {
     } else if (c.router) {
       const Forwarder::Way way = uses_.router->choose(c, spec, d.args, target, d.queueing);
       if (way == Forwarder::Way::kLater) return wait_for_outstanding();
+      if (way == Forwarder::Way::kHeld) return Admitted::kWaits;
       d.plan.forward = way == Forwarder::Way::kAway;
     }
     if (d.runs_queue && !c.transaction.searches.empty() && (d.plan.forward || !target.refusal)) {
@@ -472,7 +473,9 @@ struct Locks : Check {
   }
   Admitted run(Connection& c, const Dispatch& d) const {
     if (node_.locks.is_idle()) return Admitted::kPassed;
-    const bool by_keys = (d.spec.where == Where::kOwner && !d.about_transaction) ||
+    // A transaction that has had its reply may not have finished here. Its writes must not break a later watch.
+    const bool watches = d.spec.role == Role::kWatch && !c.transaction.active;
+    const bool by_keys = (d.spec.where == Where::kOwner && (!d.about_transaction || watches)) ||
                          (d.spec.where == Where::kExclusive && !needs_section(d.spec)) ||
                          (d.spec.where == Where::kHome && d.spec.needs_all_slots != nullptr);
     if (d.queueing || d.plan.forward || d.plan.exclusive || !(by_keys || d.runs_queue)) return Admitted::kPassed;

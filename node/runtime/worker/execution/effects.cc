@@ -39,6 +39,7 @@ void Executor::replicate(std::span<const std::string_view> args) {
 void Executor::key_changed(Slot slot, std::string_view key, uint32_t event_class, std::string_view event) {
   Partition& owner = worker_.partition_of(slot);
   if (Tentative* held = worker_.running().tentative) [[unlikely]] {
+    held->wakes_clients |= !owner.blocked.empty() && owner.blocked.next(key, 0);
     const bool is_published = (worker_.config().notify_keyspace_events & event_class) != 0;
     const bool may_be_awaited = held->of == Tentative::Of::kLock || !owner.watches.empty() || !owner.blocked.empty() ||
                                 uses_.tracker.is_wanted(owner);

@@ -17,6 +17,11 @@ namespace {
 constexpr std::string_view kMalformedStep = "ERR The step is malformed";
 constexpr std::string_view kNotItsSlots = "TRYAGAIN This node does not own the slots";
 
+// A blocked client is served at the commit. The later transactions of the lock would have run before that.
+bool would_overtake_waiters(const Part& part, const Tentative& tentative) {
+  return tentative.wakes_clients && part.detail.ends_with(Part::kShared);
+}
+
 }  // namespace
 
 const cluster::NodeView* primary_for(const cluster::View& view, const locks::Decider& decider) {
@@ -74,7 +79,7 @@ void OwnerSteps::redo(std::string_view writes) {
   });
 }
 
-std::string_view OwnerSteps::carry_out(locks::LockId id, const std::function<Ruling(const Participant&)>& rule) {
+std::string_view OwnerSteps::carry_out(locks::LockId id, const std::function<Ruling(Participant&)>& rule) {
   Ruling ruling;
   std::unique_ptr<Tentative> tentative;
   std::shared_ptr<const std::string> prepared;
@@ -129,6 +134,7 @@ std::string_view OwnerSteps::prepare(const Part& part, Tentative& tentative) {
   std::string_view detail = part.detail;
   const std::optional<locks::Decider> decider = locks::take_decider(detail);
   if (!decider) return kMalformedStep;
+  if (would_overtake_waiters(part, tentative)) return commands::kWouldWake;
   if (const std::string_view refusal = write_refusal(); !refusal.empty()) return refusal;
   // The transaction has all its locks, and a doubt about it must block only the slots that it has used.
   node_.locks.with([&](locks::LockTable& table) { table.narrow(part.lock, monotonic_now()); });
@@ -137,16 +143,18 @@ std::string_view OwnerSteps::prepare(const Part& part, Tentative& tentative) {
   });
 }
 
-std::string_view OwnerSteps::decide(const Part& part) {
+std::string_view OwnerSteps::decide(const Part& part, const Tentative& tentative, std::string_view replies) {
   std::string_view detail = part.detail;
   const std::optional<std::vector<Slot>> owners = locks::take_slots(detail);
   if (!owners) return kMalformedStep;
+  if (would_overtake_waiters(part, tentative)) return commands::kWouldWake;
+  if (replies.size() > kMostLoggedReplyBytes) return commands::kNotAtOnce;
   // A transaction that only publishes needs no disk.
-  const bool writes = !owners->empty() || node_.locks.with_state([&](auto& state) {
-    return !state.tentative.at(part.lock)->writes.empty();
-  });
+  const bool writes = !owners->empty() || !tentative.writes.empty();
   if (const std::string_view refusal = writes ? write_refusal() : ""; !refusal.empty()) return refusal;
-  return carry_out(part.lock, [&](const Participant& participant) { return participant.decide(part.lock, *owners); });
+  return carry_out(part.lock, [&](const Participant& participant) {
+    return participant.decide(part.lock, *owners, std::string(replies));
+  });
 }
 
 std::string_view OwnerSteps::finish(const Part& part) {
@@ -164,10 +172,13 @@ std::string_view OwnerSteps::answer_question(const Part& part, resp::ReplyWriter
   if (const std::string_view obstacle = obstacle_to_answer(); !obstacle.empty()) return obstacle;
   if (primary_for(worker_.view(), *decider) != &worker_.view().self()) return kNotItsSlots;
   log_probe();
-  return carry_out(part.lock, [&](const Participant& participant) {
+  return carry_out(part.lock, [&](Participant& participant) {
     const locks::Decision decision = participant.decision_of(*decider);
-    reply.integer(std::to_underlying(decision));
-    return decision == locks::Decision::kAborted ? Participant::abort(*decider) : Ruling();
+    const bool tells_replies = decision == locks::Decision::kCommitted && detail == Part::kWithReplies;
+    const std::string_view replies =
+        tells_replies ? std::string_view(participant.decisions().at(part.lock).replies) : "";
+    replies.empty() ? reply.integer(std::to_underlying(decision)) : reply.buffer().append(replies);
+    return decision == locks::Decision::kAborted ? participant.abort(*decider) : Ruling();
   });
 }
 

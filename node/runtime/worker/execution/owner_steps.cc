@@ -6,6 +6,8 @@
 #include "node/base/clock.h"
 #include "node/base/random.h"
 #include "node/commands/numbers.h"
+#include "node/locks/known_owners.h"
+#include "node/locks/text.h"
 #include "node/locks/writes.h"
 #include "node/rdb/dump.h"
 #include "node/resp/reply_reader.h"
@@ -32,6 +34,16 @@ std::string defer_writes(const ExecJob& job, Database db, Tentative& tentative) 
   for (const commands::QueuedCommand& q : job.queue) locks::append_write(tentative.writes, db, views_of(q));
   tentative.has_deferred_writes = true;
   return {};
+}
+
+bool has_valid_permit(const locks::Participant& participant, std::string_view detail) {
+  if (!locks::take_slots(detail)) return false;
+  const uint64_t permit = locks::take_decimal(detail).value_or(0);
+  return participant.honours(permit, locks::take_decimal(detail).value_or(0));
+}
+
+bool is_new_lock(const Part& part) {
+  return part.number == 0 || part.is_at_once();
 }
 
 }  // namespace
@@ -68,6 +80,8 @@ void OwnerSteps::execute(const ExecJob& job, const commands::Caller& caller, res
     error = "TRYAGAIN This node is a replica";
   } else if (part.wants_copies && job.queue.empty()) {
     error = "ERR The step names no keys to copy";
+  } else if (part.is_at_once()) {
+    error = run_at_once(job, caller, reply, run_queue);
   } else if (part.takes_lock()) {
     error = take_lock(job, caller, reply);
   } else if (part.runs_commands() || part.step == Part::Step::kDecide) {
@@ -76,7 +90,7 @@ void OwnerSteps::execute(const ExecJob& job, const commands::Caller& caller, res
     error = answer_question(part, reply);
   } else if (part.step == Part::Step::kListPrepared) {
     error = list_prepared(part, reply);
-  } else {
+  } else if (part.step != Part::Step::kProbe) {
     error = finish(part);
   }
   if (!error.empty()) out.truncate(mark);
@@ -91,14 +105,16 @@ std::string_view OwnerSteps::write_refusal() const {
 std::string_view OwnerSteps::grant(SharedLocks::State& state, const Part& part, const std::vector<Slot>& slots) const {
   const bool writes = part.need != Part::Need::kRead;
   if (state.is_closed) return "TRYAGAIN The node stops";
-  if (part.number == 0 && monotonic_now() < state.drains_until) return commands::kLockPaused;
+  if (is_new_lock(part) && monotonic_now() < state.drains_until) return commands::kLockPaused;
   if (const std::string_view obstacle = uses_.lock_gate.obstacle_to_lock(slots, writes); !obstacle.empty())
     return obstacle;
   if (part.takes_primary_lock() && node_.slot_hold.holds(worker_.now(), true)) return commands::kSlotMoving;
   const auto is_held = [&](Slot slot) { return state.table.holder_of(slot) != 0; };
   if (part.takes_primary_lock() ? state.table.has_other_locks(part.lock) : std::ranges::any_of(slots, is_held))
     return commands::kLockBusy;
-  if (part.number != 0) {
+  if (part.step == Part::Step::kDecideAtOnce && !has_valid_permit(state.participant, part.detail))
+    return commands::kNotAtOnce;
+  if (!is_new_lock(part)) {
     if (!state.tentative.contains(part.lock) || state.table.find(part.lock)->prepared) return commands::kLockEnded;
     state.table.extend(part.lock, slots);
     return {};
@@ -125,36 +141,58 @@ void OwnerSteps::log_lineage(SharedLocks::State& state) {
   state.participant.apply(record, now);
 }
 
-// The reply has the lineage, the refusals that a write and a write of new data would get, the copies, the time, and the
-// number of slots that a primary lock covers.
-std::string OwnerSteps::take_lock(const ExecJob& job, const commands::Caller& caller, resp::ReplyWriter& reply) {
+std::string_view OwnerSteps::add_lock(const ExecJob& job, const commands::Caller& caller) {
   const bool writes = job.part.need != Part::Need::kRead;
   const std::vector<Slot> slots = uses_.lock_gate.request_of(caller, job.queue, {}, job.part).slots;
   if (slots.empty()) return "ERR A lock needs a key";
-  if (worker_.routes().has_other_server) return std::string(commands::kOtherServer);
-  // Eviction skips locked slots, so it must come first.
-  const std::string_view no_memory = writes ? uses_.node_checks.node_refusal(commands::kDenyOom) : "";
-  if (writes && job.part.number == 0) {
+  if (worker_.routes().has_other_server) return commands::kOtherServer;
+  if (writes && is_new_lock(job.part)) {
     if (uses_.node_checks.waits_for_eviction()) return "TRYAGAIN The node is evicting keys";
     if (uses_.node_checks.are_writes_throttled() || uses_.node_checks.waits_for_bus(commands::kMayReplicate))
-      return std::string(commands::kLockPaused);
+      return commands::kLockPaused;
   }
-  uint64_t lineage = 0;
-  const std::string_view error = node_.locks.with_state([&](SharedLocks::State& state) {
+  return node_.locks.with_state([&](SharedLocks::State& state) {
     const std::string_view refusal = grant(state, job.part, slots);
     if (refusal.empty() && job.part.takes_primary_lock()) state.table.widen(job.part.lock);
     if (refusal.empty() && writes) log_lineage(state);
-    lineage = state.participant.lineage();
     return refusal;
   });
-  if (!error.empty()) return std::string(error);
-  reply.array(6);
+}
+
+// Such a step cannot wait, and its coordinator has no use for the reason of a refusal. An ordinary request for the lock
+// follows, which waits or tells the reason.
+std::string OwnerSteps::run_at_once(const ExecJob& job, const commands::Caller& caller, resp::ReplyWriter& reply,
+                                    const std::function<void()>& run_queue) {
+  if (job.part.need == Part::Need::kRead || !locks::is_timely(job.part.clock, wall_now()) ||
+      !uses_.node_checks.node_refusal(commands::kWrite | commands::kDenyOom).empty() ||
+      !uses_.node_checks.shard_refusal().empty() || memory_pressure() >= Pressure::kHold) {
+    return std::string(commands::kNotAtOnce);
+  }
+  if (const std::string_view refusal = add_lock(job, caller); !refusal.empty()) return std::string(refusal);
+  std::string error = run(job, caller, reply, run_queue);
+  if (!error.empty())
+    carry_out(job.part.lock, [&](const locks::Participant& participant) { return participant.give_up(job.part.lock); });
+  return error;
+}
+
+// The reply has the lineage, the refusals that a write and a write of new data would get, the copies, the time, the
+// number of slots that a primary lock covers, and the permit.
+std::string OwnerSteps::take_lock(const ExecJob& job, const commands::Caller& caller, resp::ReplyWriter& reply) {
+  const bool writes = job.part.need != Part::Need::kRead;
+  // Eviction skips locked slots, so it must come first.
+  const std::string_view no_memory = writes ? uses_.node_checks.node_refusal(commands::kDenyOom) : "";
+  if (const std::string_view refusal = add_lock(job, caller); !refusal.empty()) return std::string(refusal);
+  const auto [lineage, permit] = node_.locks.with_state([&](SharedLocks::State& state) {
+    return std::pair(state.participant.lineage(), state.participant.give_permit(state.random.below(INT64_MAX) + 1));
+  });
+  reply.array(7);
   reply.integer(static_cast<int64_t>(lineage));
   reply.bulk(write_refusal());
   reply.bulk(no_memory);
   write_copies(job, caller.db, reply);
   reply.integer(wall_now().time_since_epoch().count());
   reply.integer(job.part.takes_primary_lock() ? worker_.view().self().slot_count : 0);
+  reply.integer(static_cast<int64_t>(writes ? permit : 0));
   return {};
 }
 
@@ -230,8 +268,9 @@ std::string OwnerSteps::run(const ExecJob& job, const commands::Caller& caller, 
                : nullptr;
   });
   if (tentative == nullptr) return std::string(commands::kLockEnded);
-  if (part.step == Part::Step::kDecide) return std::string(decide(part));
+  if (part.step == Part::Step::kDecide) return std::string(decide(part, *tentative, ""));
   if (part.detail == Part::kDeferred) return defer_writes(job, caller.db, *tentative);
+  const size_t mark = reply.buffer().size();
   reply.array(2);
   const size_t earlier_effects = tentative->effects.size();
   if (std::string error = run_commands(job, *tentative, reply.buffer(), run_queue); !error.empty()) return error;
@@ -239,6 +278,8 @@ std::string OwnerSteps::run(const ExecJob& job, const commands::Caller& caller, 
     rename_events(std::span(tentative->effects).subspan(earlier_effects), part);
   write_copies(job, caller.db, reply);
   if (part.step == Part::Step::kPart) return {};
+  if (part.step == Part::Step::kDecideAtOnce)
+    return std::string(decide(part, *tentative, reply.buffer().view().substr(mark)));
   return std::string(part.step == Part::Step::kConfirm ? confirm(part) : prepare(part, *tentative));
 }
 

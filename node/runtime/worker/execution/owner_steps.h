@@ -24,6 +24,8 @@ class OwnerSteps {
   // A coordinator gets copies of values up to this size, and so many bytes of them for one step.
   static constexpr size_t kLargestCopy = size_t{4} << 10;
   static constexpr size_t kMostCopiedBytes = size_t{4} << 20;
+  // A decider logs its replies up to this size. With more, it refuses to decide at once.
+  static constexpr size_t kMostLoggedReplyBytes = size_t{16} << 10;
 
   struct Uses {
     LockGate& lock_gate;
@@ -46,6 +48,9 @@ class OwnerSteps {
  private:
   // Each returns the error, or an empty text.
   std::string take_lock(const ExecJob& job, const commands::Caller& caller, resp::ReplyWriter& reply);
+  std::string_view add_lock(const ExecJob& job, const commands::Caller& caller);
+  std::string run_at_once(const ExecJob& job, const commands::Caller& caller, resp::ReplyWriter& reply,
+                          const std::function<void()>& run_queue);
   std::string_view grant(SharedLocks::State& state, const commands::Part& part, const std::vector<Slot>& slots) const;
   std::string run(const ExecJob& job, const commands::Caller& caller, resp::ReplyWriter& reply,
                   const std::function<void()>& run_queue);
@@ -58,12 +63,12 @@ class OwnerSteps {
   // owner_commit.cc
   std::string_view confirm(const commands::Part& part);
   std::string_view prepare(const commands::Part& part, Tentative& tentative);
-  std::string_view decide(const commands::Part& part);
+  std::string_view decide(const commands::Part& part, const Tentative& tentative, std::string_view replies);
   std::string_view finish(const commands::Part& part);
   std::string_view answer_question(const commands::Part& part, resp::ReplyWriter& reply);
   std::string_view list_prepared(const commands::Part& part, resp::ReplyWriter& reply);
   // `rule` runs under the mutex of the locks.
-  std::string_view carry_out(locks::LockId id, const std::function<locks::Ruling(const locks::Participant&)>& rule);
+  std::string_view carry_out(locks::LockId id, const std::function<locks::Ruling(locks::Participant&)>& rule);
   std::string_view obstacle_to_log() const;
   std::string_view obstacle_to_answer() const;
   void redo(std::string_view writes);

@@ -43,12 +43,13 @@ void LockGate::add_command(locks::Request& request, const commands::Caller& call
 // A router gives a blocking command, and a transaction with a watch, a connection of its own.
 locks::Request LockGate::request_of(const commands::Caller& caller, const commands::CommandSpec& spec,
                                     std::span<const std::string_view> args) {
-  const bool shares = caller.of_router && !spec.has(commands::kBlocking);
+  const bool watches = spec.role == commands::Role::kWatch;
+  const bool shares = caller.of_router && !spec.has(commands::kBlocking) && !watches;
   locks::Request request{.kind = shares ? RequestKind::kSharedLink : RequestKind::kCommand,
                          .waiter = {caller.client_id, worker_.index()},
                          .origin = caller.origin(),
-                         .takes = !caller.peeks && !only_adds_or_reads(spec),
-                         .only_reads = spec.has(commands::kReadonly) && !has_effect(spec.flags)};
+                         .takes = !caller.peeks && !watches && !only_adds_or_reads(spec),
+                         .only_reads = watches || (spec.has(commands::kReadonly) && !has_effect(spec.flags))};
   if (!caller.importing) add_command(request, caller, spec, args);
   sort_slots(request);
   return request;
@@ -59,7 +60,7 @@ locks::Request LockGate::request_of(const commands::Caller& caller, std::span<co
   locks::Request request{.waiter = {caller.client_id, worker_.index()}, .origin = caller.origin()};
   if (part && !part.takes_lock()) return request;
   if (caller.of_router && watched.empty()) request.kind = RequestKind::kSharedLink;
-  if (part) request.kind = part.step == commands::Part::Step::kTryLock ? RequestKind::kTryLock : RequestKind::kLock;
+  if (part) request.kind = part.tries_lock() ? RequestKind::kTryLock : RequestKind::kLock;
   request.first = part.step == commands::Part::Step::kFirstLock;
   request.all = part.takes_primary_lock();
   request.lock = part.lock;
