@@ -50,7 +50,10 @@ class RouterCase(Case):
             if pages:
                 open_pages(server, self.addCleanup)
         self.addCleanup(cluster.remove)
-        return cluster.start().form()
+        cluster.start().form()
+        # A router sends nothing to a node without a link on the bus.
+        until(lambda: all(b"disconnected" not in server.call("CLUSTER", "NODES") for server in cluster.servers), 30, "the bus links")
+        return cluster
 
     def spare_port(self):
         port = ports.take()[0]
