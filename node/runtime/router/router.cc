@@ -195,7 +195,7 @@ Forwarder::Way Router::run_choice(Connection& c, const CommandSpec& spec, std::s
 // Other jobs do not wait for locks, and SCRIPT KILL must not wait for those that do.
 bool Router::holds_for_room(Connection& c, const CommandSpec& spec) {
   const bool is_on_keys = spec.scope == Scope::kKeys || spec.scope == Scope::kEachKey;
-  if (!is_on_keys || c.id == std::exchange(has_room_for_, 0) || (without_room_.empty() && jobs_.has_room())) return false;
+  if (!is_on_keys || c.id == std::exchange(has_room_for_, 0) || (without_room_.empty() && has_room_for_job())) return false;
   c.hold(Hold::kPaused);
   c.paused_command_blocks = spec.has(commands::kBlocking);
   without_room_.push_back(c.id);
@@ -205,7 +205,7 @@ bool Router::holds_for_room(Connection& c, const CommandSpec& spec) {
 
 // Each job ends in a limited time, and so does this wait. False: no client could go on.
 bool Router::release_for_room() {
-  if (without_room_.empty() || !jobs_.has_room()) return false;
+  if (without_room_.empty() || !has_room_for_job()) return false;
   has_room_for_ = without_room_.front();
   without_room_.pop_front();
   if (Connection* c = worker_.find_connection(has_room_for_); c != nullptr && c->held() == Hold::kPaused) c->release();

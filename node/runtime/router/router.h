@@ -74,6 +74,7 @@ class Router final : public Forwarder {
               std::span<const std::string_view> args, Slot slot);
   std::optional<Way> choose_replica(Connection& c, const commands::CommandSpec& spec,
                                     std::span<const std::string_view> args, Target& target);
+  bool has_room_for_job() const { return jobs_.has_room(coordinator_.scheduler.size()); }
   bool holds_for_room(Connection& c, const commands::CommandSpec& spec);
   bool release_for_room();
   Way enter_lane(Connection& c, const commands::CommandSpec& spec, std::optional<Slot> slot);

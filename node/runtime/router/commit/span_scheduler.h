@@ -14,6 +14,7 @@ class SpanScheduler {
 
   // As Span::run(). The body may get an attempt of another span. With kAnySlots, it uses only the slots that it needs.
   Steps run(Span& span, const Span::Body& body, Sharing sharing);
+  size_t size() const { return members_.size(); }
   bool has_queues() const { return core_.has_queues(); }
   // Each tick.
   void step(Instant now);

@@ -389,10 +389,11 @@ Job& Jobs::start(const Procedure& procedure, Connection* client, uint64_t sequen
   return job;
 }
 
-// A few jobs may always run, so that a full node can still be drained.
-bool Jobs::has_room() const {
+// A few jobs may always run, so that a full node can still be drained. Blocked ones do not count, since they may never
+// end.
+bool Jobs::has_room(size_t transactions) const {
   constexpr size_t kAlwaysAllowed = 64;
-  const size_t waiting = jobs_.size() - blocked_;
+  const size_t waiting = std::max(by_client_.size() - std::min(blocked_, by_client_.size()), transactions);
   return waiting < kAlwaysAllowed ||
          waiting * kJobBytes * worker_.node().workers.size() < memory_share(MemoryUse::kRouter);
 }

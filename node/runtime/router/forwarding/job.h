@@ -252,8 +252,9 @@ class Jobs final : public Sender {
   // Null: it has none.
   Job* of_client(uint64_t client) const;
   void client_gone(uint64_t client);
-  // Whether the memory limit allows a further job that may wait for locks.
-  bool has_room() const;
+  // Whether the memory limit allows a further job that may wait for locks. `transactions` also counts those whose
+  // clients have left.
+  bool has_room(size_t transactions) const;
   size_t blocked_count() const { return blocked_; }
   size_t forwarded_blocked_count() const { return forwarded_blocked_; }
   void count_as_blocked(Job& job);
