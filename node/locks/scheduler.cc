@@ -163,6 +163,9 @@ void Scheduler::end(Ticket leader, const End& end, Instant now) {
   leave_line(leader);
   const Run run = std::move(batches_.extract(leader).mapped());
   std::vector<Slot> queued = let_go(leader, run.slots);
+  // A crowd keeps its order only in one queue.
+  const auto crowded = std::ranges::find_if(run.common, [this](Slot slot) { return queues_.contains(slot); });
+  const std::span<const Slot> common(crowded != run.common.end() ? crowded : run.common.begin(), run.common.end());
   for (const Ticket ticket : run.members) {
     if (std::ranges::contains(end.done, ticket)) {
       entries_.erase(ticket);
@@ -171,7 +174,7 @@ void Scheduler::end(Ticket leader, const End& end, Instant now) {
     Entry& entry = entries_.at(ticket);
     if (end.splits) entry.most_members = (run.members.size() + 1) / 2;
     // Its ticket puts it before those that have come since.
-    const Slot slot = run.common.empty() ? entry.slots.front() : run.common.front();
+    const Slot slot = common.empty() ? entry.slots.front() : common.front();
     queues_[slot].members.insert(ticket);
     queued.push_back(slot);
   }

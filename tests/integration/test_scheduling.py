@@ -43,8 +43,8 @@ class Scheduling(RouterCase):
     def test_a_transaction_does_not_wait_for_the_slots_of_its_neighbour(self):
         self.begin()
         self.lock_by_script()
-        needy, beside, behind = self.send_in_one_turn([("MSET", A, 1, BESIDE_B, 1), ("MSET", BESIDE_A, 2, key_in(5500, 10900, "x"), 2),
-                                                       ("MSET", BESIDE_A, 3, BESIDE_B, 3)])
+        needy, beside, behind = self.send_in_one_turn([
+            ("MSET", A, 1, BESIDE_B, 1), ("MSET", BESIDE_A, 2, key_in(5500, 10900, "x"), 2), ("MSET", BESIDE_A, 3, BESIDE_B, 3)])
         self.assertEqual([beside.read(), behind.read()], ["OK", "OK"])
         self.assertFalse(needy.has_input(0))
         self.kill_script()

@@ -166,17 +166,17 @@ void Batch::extend() {
   });
 }
 
-// The test ignores the batch's own writes.
+// At once, the other owners have the batch's writes by then. The decider reads last, and a loss does not stop the
+// commit.
 std::function<bool()> Batch::test_of_fresh_reads() const {
-  return [&world = world_, parts = parts_, own = transactions_, is_at_once = is_at_once_] {
+  return [&world = world_, parts = parts_, own = is_at_once_ ? transactions_ : std::vector<size_t>()] {
+    if (!own.empty() && std::ranges::any_of(world.shards, &Shard::has_lost_writes)) return true;
     return std::ranges::all_of(parts, [&](const Part& part) {
       const auto is_other = [&own](const Posting& posting) { return !std::ranges::contains(own, posting.transaction); };
       ptrdiff_t postings = 0;
       for (const Slot slot : part.slots)
         postings += std::ranges::count_if(world.places[slot].owner->primary().store->accounts[slot], is_other);
-      // At once, the decider reads last, and an owner that loses its data does not stop the commit.
-      return std::cmp_equal(postings, part.postings_read) ||
-             (is_at_once && (part.steps == 0 || part.shard->has_lost_writes));
+      return std::cmp_equal(postings, part.postings_read) || part.steps == 0;
     });
   };
 }

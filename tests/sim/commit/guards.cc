@@ -50,6 +50,11 @@ void check_guards(World& world) {
   store->cut(now);
   expect(!participant.honours(7, 0) && !participant.honours(0, 0));
 
+  // The table remembers an aborted lock too, but not for ever.
+  participant.give_permit(8);
+  store->carry_out(participant.abort({.lock = 9}), now);
+  expect(!participant.honours(8, 0));
+
   // A writer that publishes decides. Otherwise the coordinator's own shard does, if it writes.
   const auto decider = [](locks::Commit::Owner second) {
     return locks::Commit(std::array{locks::Commit::Owner{.written_bytes = 9, .is_own_shard = second.publishes}, second},

@@ -140,7 +140,12 @@ Call step_call(World& world, Node& node, const Step& step) {
     if (!node.leads) return respond({Reply::Kind::kNo});
     reply_safely(node, respond, serve_step(world, node, step));
   };
-  return {&node, serve};
+  // Such a decision arrives after its coordinator has asked, but before its time is too old.
+  if (!step.at_once || step.kind != Step::Kind::kDecide || !world.has_faults || !world.one_in(20))
+    return {&node, serve};
+  return {&node, [&world, &node, serve](const Respond& respond) {
+            world.after(node, 700ms + world.up_to(300ms), [serve, respond] { serve(respond); });
+          }};
 }
 
 Call finish_call(World& world, Node& node, locks::LockId id, locks::Decision decision) {

@@ -92,7 +92,8 @@ Steps SpanScheduler::lead(Ticket leader, Sharing sharing) {
   members_.at(leader).running = nullptr;
 
   const Ending& ending = span.ending;
-  std::vector<Ticket> done(batch.members.begin(), batch.members.begin() + std::max<ptrdiff_t>(progress.taken, 1));
+  std::vector<Ticket> done = batch.members;
+  done.resize(std::max<size_t>(progress.taken, 1));
   const bool splits = !ending.is_good() && ending.cause != kUncertain && (joined || done.size() > 1);
   // Each member finds its own error, but a script that was killed or ran too long has had its run.
   const bool has_culprit =
