@@ -67,6 +67,7 @@ bool splits_a_failed_batch() {
   for (uint16_t slot = 1; slot <= 4; ++slot) c.arrive(on_slots({slot}));
   c.start(1);
   c.scheduler.end(1, {.splits = true}, c.now);
+  if (!c.scheduler.leads(1)) return false;
   const Scheduler::Batch& half = c.scheduler.start(1, c.now);
   return half.members == Tickets{1, 2} && half.is_of_split && c.start(3) == Tickets{3, 4};
 }
