@@ -75,12 +75,13 @@ class Scheduling(RouterCase):
 
     def test_an_owner_that_works_for_seconds_runs_the_commands_once(self):
         self.begin()
-        for _ in range(40):
+        for _ in range(80):
             self.second.call("RPUSH", BESIDE_B, *range(25_000))
-        search = ("LPOS", BESIDE_B, "none")
+        search = ("LPOS", BESIDE_B, 7, "COUNT", 0)
         began = time.monotonic()
         with self.second.connect() as direct:
             direct.pipeline([search] * 10)
-        count = min(900, int(2.5 * 10 / (time.monotonic() - began)) + 1)
-        self.assertEqual(transaction(self.client, *[search] * count, ("INCR", A)), [None] * count + [1])
-        self.assertTrue(self.second.info("commandstats")["cmdstat_lpos"].startswith(f"calls={count + 10},"))
+        count = int(2.5 * 10 / (time.monotonic() - began)) + 1
+        self.assertLess(count, 1000, "the commands fit into one step")
+        self.assertEqual(transaction(self.client, *[search] * count, ("INCR", A))[count:], [1])
+        self.assertEqual(self.second.info("commandstats")["cmdstat_lpos"].split(",")[0], f"calls={count + 10}")

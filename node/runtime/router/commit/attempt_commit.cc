@@ -145,8 +145,8 @@ Steps Attempt::commit() {
     if (outbox_of(at).replies.empty()) require_locks();  // only commands name the slots
   }
   Commit course(facts, way_ == Way::kAtOnce ? Commit::Way::kAtOnce : Commit::Way::kLocked);
-  // A long command could have a reply that the decider does not log.
-  if (written_bytes() == 0 || outbox_of(course.decider()).may_take_long) require_locks();
+  // After a long command, the decider would refuse for the age of the step's time or the size of its replies.
+  if (written_bytes() == 0 || std::ranges::any_of(outboxes_, &Outbox::may_take_long)) require_locks();
   if (!is_good()) co_return;
   while (course.decision() == Decision::kUnknown && !course.is_over())
     co_await (course.message_to(course.decider()) == Commit::Message::kAsk ? ask_decider(course) : send_round(course));
