@@ -10,6 +10,7 @@ import random
 import subprocess
 import threading
 import time
+from collections.abc import Mapping
 from pathlib import Path
 from typing import NamedTuple
 
@@ -48,6 +49,8 @@ class Operation:
     call: int = 0
     end: int = 0
     replies: list[str] | None = None
+    wrapper: str = ""  # such as MULTI or EVAL, for the reader of a finding
+    only_reads: bool = False  # a finding leaves out such operations unless it needs them
 
 
 class History:
@@ -65,6 +68,20 @@ class Finding(NamedTuple):
     tag: str
     verdict: str  # Illegal, or Unknown if the checker ran out of time
     explanation: str
+
+
+def check(histories: Mapping[str, list[Operation]], folder: Path, is_ordered: bool = False) -> list[Finding]:
+    """Leaves the histories in the folder, and a picture of each of the first findings.
+
+    With `is_ordered`, the operations of each client must take effect in the order of their list.
+    """
+    assert CHECKER.exists(), f"{CHECKER} is missing: run ./dev deps checker"
+    path = folder / "histories.jsonl"
+    with path.open("w") as file:
+        for tag, operations in histories.items():
+            print(json.dumps({"tag": tag, "is_ordered": is_ordered, "operations": list(map(vars, operations))}), file=file)
+    output = subprocess.check_output([CHECKER, path], text=True)
+    return [Finding(**json.loads(line)) for line in output.splitlines()]
 
 
 class Recorder:
@@ -104,10 +121,4 @@ class Recorder:
             history.open -= 1
 
     def check(self, folder: Path) -> list[Finding]:
-        """Leaves the histories in the folder, and a picture of each of the first findings."""
-        path = folder / "histories.jsonl"
-        with path.open("w") as file:
-            for history in self.histories:
-                print(json.dumps({"tag": history.tag, "operations": list(map(vars, history.operations))}), file=file)
-        output = subprocess.check_output([CHECKER, path], text=True)
-        return [Finding(**json.loads(line)) for line in output.splitlines()]
+        return check({history.tag: history.operations for history in self.histories}, folder)

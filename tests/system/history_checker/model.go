@@ -4,21 +4,26 @@ package main
 import (
 	"fmt"
 	"hash/maphash"
-	"log"
 	"maps"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/anishathalye/porcupine"
 )
 
-// An operation is one command or one transaction. Its Replies are nil if its outcome is unknown.
+const mostOrderedClients = 8
+
+// An operation is one command, one transaction or one script. Its Replies are nil if its outcome is unknown.
 type operation struct {
 	Client, Port int
 	Call, End    int64 // nanoseconds since 1970
 	Commands     [][]string
 	Replies      []string
+	Wrapper      string // such as MULTI or EVAL; the model does not need it
+	OnlyReads    bool   `json:"only_reads"` // an explanation may leave it out
+
+	isOrdered bool
+	place     int // the number of its client's earlier operations that have replies
 }
 
 func (o operation) String() string {
@@ -27,60 +32,49 @@ func (o operation) String() string {
 	if o.Replies != nil {
 		outcome = fmt.Sprintf("%q at %s", o.Replies, clock(o.End))
 	}
-	return fmt.Sprintf("%s client %d, port %d: %v -> %s", clock(o.Call), o.Client, o.Port, o.Commands, outcome)
+	request := strings.TrimSpace(fmt.Sprintf("%s %v", o.Wrapper, o.Commands))
+	return fmt.Sprintf("%s client %d, port %d: %s -> %s", clock(o.Call), o.Client, o.Port, request, outcome)
 }
 
-// A list is its elements with spaces between them. The empty string stands for an absent key, and for a null reply.
-type keyspace map[string]string
-
-// execute returns the key's new value, and the reply.
-func execute(command []string, old string) (value, reply string) {
-	switch command[0] {
-	case "GET", "LRANGE":
-		return old, old
-	case "SET": // with GET
-		return command[2], old
-	case "APPEND":
-		return old + command[2], strconv.Itoa(len(old) + len(command[2]))
-	case "INCR":
-		number, _ := strconv.Atoi(old) // an absent key counts as 0
-		return strconv.Itoa(number + 1), strconv.Itoa(number + 1)
-	case "RPUSH":
-		elements := append(strings.Fields(old), command[2])
-		return strings.Join(elements, " "), strconv.Itoa(len(elements))
-	case "LPOP":
-		first, rest, _ := strings.Cut(old, " ")
-		return rest, first
-	}
-	log.Fatalf("the model lacks the command %v", command)
-	return
+type server struct {
+	keys keyspace
+	done [mostOrderedClients]int // for each client, the number of its operations with replies that have taken effect
 }
 
+// step keeps each client's order, which Porcupine cannot tell from the times of a pipeline. An operation with an unknown outcome
+// follows its client's earlier operations too. The later ones do not wait for it, since it may never take effect.
 func step(state, input, _ any) (bool, any) {
-	keys, o := maps.Clone(state.(keyspace)), input.(operation)
-	for index, command := range o.Commands {
-		value, reply := execute(command, keys[command[1]])
-		if o.Replies != nil && o.Replies[index] != reply {
+	s, o := state.(server), input.(*operation)
+	if o.isOrdered {
+		if s.done[o.Client] < o.place {
 			return false, state
 		}
-		keys[command[1]] = value
+		if o.Replies != nil {
+			s.done[o.Client]++
+		}
 	}
-	return true, keys
+	for index, command := range o.Commands {
+		var reply string
+		if s.keys, reply = s.keys.execute(command); o.Replies != nil && o.Replies[index] != reply {
+			return false, state
+		}
+	}
+	return true, s
 }
 
 var seed = maphash.MakeSeed()
 
-func hash(state any) (sum uint64) {
-	for key, value := range state.(keyspace) {
-		sum += maphash.Comparable(seed, [2]string{key, value})
-	}
-	return sum
-}
-
+// Porcupine compares only states that the same operations have led to, so `done` is equal in them.
 var model = porcupine.Model{
-	Init:              func() any { return keyspace{} },
-	Step:              step,
-	Equal:             func(one, other any) bool { return maps.Equal(one.(keyspace), other.(keyspace)) },
-	Hash:              hash,
-	DescribeOperation: func(input, _ any) string { return input.(operation).String() },
+	Init:  func() any { return server{keys: keyspace{}} },
+	Step:  step,
+	Equal: func(one, other any) bool { return maps.Equal(one.(server).keys, other.(server).keys) },
+	Hash: func(state any) (sum uint64) {
+		for key, value := range state.(server).keys {
+			sum += maphash.Comparable(seed, [2]string{key, value.text})
+		}
+		return sum
+	},
+	DescribeOperation: func(input, _ any) string { return input.(*operation).String() },
+	DescribeState:     func(state any) string { return state.(server).keys.String() },
 }
