@@ -1,4 +1,4 @@
-"""Drops packets between nodes, in a network of the test's own. Clients and the operator still reach all nodes."""
+"""Drops or delays packets between nodes, in a network of the test's own. Clients and the operator still reach all nodes."""
 
 import subprocess
 from collections.abc import Sequence
@@ -34,9 +34,21 @@ def start() -> subprocess.Popen[str]:
 
 def drop(matches: Sequence[str], program: subprocess.Popen[str] | None = None) -> None:
     """These matches replace the earlier ones in one step."""
-    program = program or start()
-    rules = [f"-A INPUT -p tcp {match} -j DROP" for match in matches]
-    program.communicate("\n".join(["*filter", "-F INPUT", *rules, "COMMIT", ""]), timeout=120)
+    _replace(program or start(), "filter", "INPUT", matches, "DROP")
+
+
+def throttle(matches: Sequence[str], kilobits: int = 1000) -> None:
+    """These packets share a line with so many kilobits a second, and those of earlier calls no longer do. heal() leaves it."""
+    if "htb" not in run("tc", "qdisc", "show", "dev", "lo"):
+        run("tc", "qdisc", "add", "dev", "lo", "root", "handle", "1:", "htb")
+    run("tc", "class", "replace", "dev", "lo", "parent", "1:", "classid", "1:1", "htb", "rate", f"{kilobits}kbit",
+        "burst", 1, "cburst", 1, "quantum", 1500)
+    _replace(start(), "mangle", "POSTROUTING", matches, "CLASSIFY --set-class 1:1")
+
+
+def _replace(program: subprocess.Popen[str], table: str, chain: str, matches: Sequence[str], target: str) -> None:
+    rules = [f"-A {chain} -p tcp {match} -j {target}" for match in matches]
+    program.communicate("\n".join([f"*{table}", f"-F {chain}", *rules, "COMMIT", ""]), timeout=120)
     assert program.returncode == 0, f"iptables-restore ended with {program.returncode}"
 
 
