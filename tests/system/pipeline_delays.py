@@ -11,11 +11,12 @@ from integration.lib.resp import Connection, encode
 from integration.lib.slots import slot_of
 from system import firewall
 from system.fault_case import PATIENCE
+from system.node_faults import SHARDS
 from system.pipeline_load import TAGS, Load, Round
 
 # An owner refuses a command on a shared link when it has waited for a lock for 20 ms. Some delays are shorter, and some longer.
 SHORT, LONG = (0.001, 0.008), (0.025, 0.05)
-SLOW_LINKS, KILOBITS = 6, (500, 2000, 5000)
+SLOW_ROUTERS, KILOBITS = 4, (150, 400, 1000)
 # It writes to each of its keys, and then counts to its argument.
 BUSY_SCRIPT = """for _, key in ipairs(KEYS) do redis.call('SET', key, 'busy') end
 for _ = 1, ARGV[1] do end"""
@@ -48,9 +49,10 @@ class Delays:
 
     def _slow_some_links(self) -> None:
         """What one router sends to an owner is then late, and what the others send to it is not."""
-        pairs = [(router, owner) for owner in dict.fromkeys(self._load.owners.values()) for router in self._nodes.servers
-                 if router is not owner]
-        chosen = self._dice.sample(pairs, self._dice.randint(0, min(SLOW_LINKS, len(pairs))))
+        servers, owners = self._nodes.servers, list(dict.fromkeys(self._load.owners.values()))
+        pairs = [(router, self._dice.choice(owners)) for router in self._dice.sample(servers, SLOW_ROUTERS)]
+        # A slow link from its replica would delay all writes of an owner alike.
+        chosen = [(router, owner) for router, owner in pairs if (servers.index(router) - servers.index(owner)) % SHARDS]
         firewall.throttle([match for router, owner in chosen for match in firewall.link(router, owner, "--dports")],
                           self._dice.choice(KILOBITS))
         self.counts["slow links"] += len(chosen)
