@@ -97,7 +97,8 @@ class Author:
         style, dice = self._style, self._dice
         if style == MIXED:
             style = dice.choice((MIXED, MIXED, READER, WRITER))
-        kinds = [kind for kind in self._kinds if kind in WRAPPERS or (style.reads if kind in READS else style.writes)]
+        # The readers send the blocking pops, so that the lists are often empty.
+        kinds = [kind for kind in self._kinds if kind in WRAPPERS or (style.writes if kind in WRITES else style.reads)]
         length = dice.randint(1, dice.choice((4, LONGEST_PIPELINE))) if style.is_pipelined else 1
         return [self._operation(dice.choice(kinds), kinds) for _ in range(length)]
 

@@ -36,8 +36,9 @@ class Delays:
         end = time.monotonic() + seconds
         while (left := end - time.monotonic()) > 0 and (running := self._load.running_round(left)):
             time.sleep(self._dice.uniform(0, 0.01))
-            delay = self._dice.choice((self.stall_an_owner, self.stall_an_owner, self.stall_a_router, self.keep_an_owner_busy,
-                                       self.hold_a_lock, self.hold_a_lock))
+            # Only a refusal can disturb the order on one link, so the rounds on one primary meet more locks.
+            [delay] = self._dice.choices((self.stall_an_owner, self.stall_a_router, self.keep_an_owner_busy, self.hold_a_lock),
+                                         (2, 1, 1, 8 if len(set(running.owners)) == 1 else 1))
             delay(running)
             self.counts[delay.__name__] += 1
         firewall.throttle([])

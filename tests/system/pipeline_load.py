@@ -178,6 +178,9 @@ class Load:
     def _play_round(self, clients: Sequence[Client], threads: ThreadPoolExecutor, dice: random.Random) -> Round:
         cast, tags = dice.choice(CASTS), self._choose_tags(dice)
         nodes = dice.choices(dice.sample(self._servers, min(len(self._servers), dice.choice((1, 2, 6, 6)))), k=len(cast))
+        if dice.random() < 0.5:
+            # When a lock ends, the owner's own clients go on before a router has repeated what the owner had refused.
+            nodes[-1] = self.owners[tags[0]]
         if self._is_rushing() and self._rush_node:
             nodes[dice.randrange(len(nodes))] = self._rush_node
         played = Round(next(self._numbers), tags, [self.owners[tag] for tag in tags], choose_kinds(dice, self._left_out), nodes)
