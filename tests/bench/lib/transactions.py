@@ -97,12 +97,12 @@ class Transactions:
             peer.remove()
 
     def bullmq(self) -> Iterator[Result]:
-        node, _ = PROGRAMS["node"]()
+        node, installed = PROGRAMS["node"]()
 
         def millis(prefix: str) -> float:
             load(self._port, [("FLUSHALL", "SYNC")])
             done = subprocess.run([node, BULLMQ, str(self._port), prefix, str(self._scaled(1000))],
-                                  cwd=node.parent, capture_output=True, text=True, check=False, timeout=TIMEOUT_SECONDS,
+                                  cwd=installed.parent, capture_output=True, text=True, check=False, timeout=TIMEOUT_SECONDS,
                                   preexec_fn=die_with_parent)
             if done.returncode != 0:
                 raise BenchmarkFailed(done.stderr.strip()[:500])
