@@ -172,8 +172,6 @@ struct CommandSpec {
   bool plain = false;
   // It may give an element or a message to a client that waits.
   bool wakes_clients = false;
-  // It may remove a key or an element, which is how programs release a lock or end a job.
-  bool may_release = false;
   // The keys as COMMAND INFO's three older numbers give them: first, last (negative: from the end), step; 0 without
   // keys.
   int16_t first_key = 0;

@@ -107,5 +107,7 @@ inline constexpr std::string_view kInDoubt = ". It is in doubt: ";
 
 // Likewise for a script that was undone. The router runs it again, with locks.
 inline constexpr std::string_view kScriptSpans = "TRYAGAIN The script needs other slots than ";
+// See resp::kFollowsInChain.
+inline constexpr std::string_view kBehindFailure = "TRYAGAIN An earlier command of the pipeline has failed";
 
 }  // namespace guccho::commands

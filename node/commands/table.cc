@@ -56,11 +56,6 @@ bool may_wake_clients(const CommandSpec& spec) {
   return spec.has(kWrite) && adds && (spec.categories & kAwaited) != 0;
 }
 
-bool may_release(const CommandSpec& spec) {
-  if (spec.spanning == Spanning::kScript) return !spec.has(kReadonly);
-  return spec.has(kAcknowledges) || (!spec.keys.empty() && (spec.keys[0].flags & kKeyDelete) != 0);
-}
-
 // All records, copied out of the families and completed; commands first, then the subcommands of each container.
 class Table {
  public:
@@ -124,7 +119,6 @@ class Table {
     spec.plain = spec.one_key && spec.where == Where::kOwner && (spec.keys[0].flags & kKeyNotKey) == 0 &&
                  (spec.flags & (kBlocking | kPubsub | kNoAuth | kMayReplicate | kSkipMonitor)) == 0;
     spec.wakes_clients = may_wake_clients(spec);
-    spec.may_release = may_release(spec);
   }
 
   void add_subcommands(CommandSpec& container) {

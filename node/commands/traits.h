@@ -151,8 +151,7 @@ enum Trait : uint16_t {
   kNeedsFailedNodes = 1U << 8,  // a failed node may come back without the change, so the reply names that node
   kClearsCommandLog = 1U << 9,
   kWritesAtRandom = 1U << 10,      // a copy of its key cannot tell what it will do
-  kAcknowledges = 1U << 11,        // it ends a job, although Redis does not say that it deletes
-  kForSentinelClients = 1U << 12,  // sentinel-password allows it
+  kForSentinelClients = 1U << 11,  // sentinel-password allows it
 };
 
 }  // namespace guccho::commands

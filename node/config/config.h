@@ -39,7 +39,7 @@ enum class TlsAuthClients : uint8_t { kNo, kYes, kOptional };
 
 // What CLUSTER SLOTS, CLUSTER SHARDS and redirections name as a node's address.
 enum class EndpointType : uint8_t { kIp, kHostname, kUnknown };
-enum class PipelineOrder : uint8_t { kSlot, kWakeups, kStrict };
+enum class PipelineOrder : uint8_t { kSlot, kStrict, kWakeups };  // the last one is a former name of kStrict
 enum class RouterUncertain : uint8_t { kReply, kClose };
 enum class Voters : uint8_t { kAuto, kClassic };
 enum class Acknowledge : uint8_t { kPrimary, kReplica, kAuto };
@@ -143,7 +143,7 @@ struct Config {
   Acknowledge acknowledge = Acknowledge::kAuto;
   bool linearizable_reads = false;
   ReadFrom router_read_from = ReadFrom::kPrimary;
-  PipelineOrder pipeline_order = PipelineOrder::kWakeups;
+  PipelineOrder pipeline_order = PipelineOrder::kStrict;
   std::string unixsocket;                         // empty: none
   uint32_t unixsocketperm = 0;                    // file mode; 0: what the umask leaves
   std::string unixsocketgroup;

@@ -120,9 +120,9 @@ constexpr Directive kDirectives[] = {
         "MSET, DEL, MGET, XREAD, and KEYS in a script are isolated between primaries; no is cheaper for a cache"),
     one_of<&Config::router_read_from>("router-read-from", kPlain, "primary, replica, nearest",
                                       "where the router port reads; nearest: at this node, else in its zone"),
-    one_of<&Config::pipeline_order>("pipeline-order", kPlain, "slot, wakeups, strict",
-                                    "which commands of a pipeline wait for earlier ones at other nodes: "
-                                    "none, those that delete or can wake a client, or all"),
+    one_of<&Config::pipeline_order>("pipeline-order", kPlain, "slot, strict, wakeups",
+                                    "whether a pipeline's commands take effect in their order only within each slot, "
+                                    "or as on one server; wakeups means strict"),
     text<&Config::sentinel_names>("sentinel-names", kPlain,
                                   "the names that SENTINEL MASTERS lists, with commas between"),
     text<&Config::sentinel_host>("sentinel-host", kPlain,

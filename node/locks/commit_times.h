@@ -1,8 +1,9 @@
-// When each slot of an owner last changed by a transaction over several primaries. Any thread.
+// When each slot of an owner last changed. Any thread.
 //
-// A read without locks sees half of a transaction only if it passes one owner before the lock, and another one after
-// the commit. All locks precede all commits, so that commit is younger than the read. Only durations are compared, so
-// the nodes' clocks need not agree.
+// Reads that ask several owners at once see one moment if none of their slots has changed since they were sent. The
+// lock of a transaction keeps reads off its slots, and all its locks precede all its commits. So a read that has passed
+// one owner before the lock meets a young commit at the others. Only durations are compared, so the nodes' clocks need
+// not agree.
 #pragma once
 
 #include <algorithm>
@@ -21,32 +22,35 @@ class CommitTimes {
   // An owner does not tell of older commits.
   static constexpr Micros kOldestTold = std::chrono::seconds(10);
 
+  // Before any read can see the write.
+  void note_write(Slot slot, Instant now) { of_slot_[slot.value].set(now); }
   // Before the lock ends.
   void note_commit(std::span<const Slot> slots, Instant now) {
-    for (const Slot slot : slots) of_slot_[slot.value].set(now);
-    latest_.set(now);
+    for (const Slot slot : slots) note_write(slot, now);
   }
-  // The former owner of new slots may have committed just now.
-  void note_new_slots(Instant now) {
-    of_all_.set(now);
-    latest_.set(now);
-  }
+  // The former owner of new slots may have changed them just now. So may a command without keys.
+  void note_new_slots(Instant now) { of_all_.set(now); }
 
-  // The age of the youngest commit in the slots of these keys. Returns nullopt beyond kOldestTold.
+  // The age of the slot's youngest write, and kOldestTold at most.
+  Micros age_of(Slot slot, Instant now) const {
+    const Instant youngest = std::max(of_all_.get(), of_slot_[slot.value].get());
+    return std::clamp(std::chrono::floor<Micros>(now - youngest), Micros(0), kOldestTold);
+  }
+  // The same for the slots of these keys. Returns nullopt from kOldestTold on.
   std::optional<Micros> age_for(std::span<const std::string_view> keys, Instant now) const {
-    if (now - latest_.get() > kOldestTold) return std::nullopt;
-    Instant youngest = of_all_.get();
-    for (const std::string_view key : keys) youngest = std::max(youngest, of_slot_[key_slot(key).value].get());
-    return now - youngest > kOldestTold ? std::nullopt : std::optional(std::chrono::floor<Micros>(now - youngest));
+    Micros age = kOldestTold;
+    for (const std::string_view key : keys) age = std::min(age, age_of(key_slot(key), now));
+    return age < kOldestTold ? std::optional(age) : std::nullopt;
   }
 
-  // Whether a commit of that age precedes a read that took so long. The margin is for clocks that are being slewed.
+  // Whether a write of that age precedes a read that took so long. The margin is for clocks that are being slewed.
   static bool precedes_read(std::optional<Micros> age, Micros duration) {
     return age.value_or(kOldestTold) > duration + duration / 4;
   }
+  // The same rule as a time of the reader's clock, which has got the age at `received`.
+  static Instant unchanged_since(Micros age, Instant received) { return received - (age * 4 / 5); }
 
  private:
-  Relaxed<Instant> latest_;
   Relaxed<Instant> of_all_;
   std::array<Relaxed<Instant>, kSlotCount> of_slot_;
 };

@@ -307,6 +307,7 @@ struct WorkerTotals {
   uint64_t aborts_conflict = 0, aborts_lock_lost = 0, aborts_misprediction = 0, aborts_refused = 0, aborts_limit = 0,
            aborts_killed = 0;
   uint64_t router_commands = 0, router_waits = 0, router_retries = 0, router_timeouts = 0, router_uncertain = 0;
+  uint64_t router_repeated_reads = 0;
   uint64_t loop_turns = 0, loop_busy_nanos = 0, loop_command_nanos = 0;
   HistogramTotals loop_latency, loop_cpu;
   uint64_t loop_cpu_max_nanos = 0;

@@ -66,6 +66,7 @@ inline constexpr auto kWorkerFields = std::to_array<WorkerField>({
     GUCCHO_FIELD(router_commands),
     GUCCHO_FIELD(router_waits),
     GUCCHO_FIELD(router_retries),
+    GUCCHO_FIELD(router_repeated_reads),
     GUCCHO_FIELD(router_spans),
     GUCCHO_FIELD(router_lock_conflicts),
     GUCCHO_FIELD(locks_ended),

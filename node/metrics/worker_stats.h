@@ -121,6 +121,7 @@ struct alignas(kCacheLine) WorkerStats {
   Counter router_commands;
   Counter router_spans;      // commands and transactions on keys of several primaries
   Counter router_lock_conflicts;
+  Counter router_repeated_reads;
   Counter transaction_commits;
   Counter aborts_conflict, aborts_lock_lost, aborts_misprediction, aborts_refused, aborts_limit, aborts_killed;
   Counter locks_ended;       // without their coordinator

@@ -31,6 +31,8 @@ void CommandBatch::parse(std::string_view bytes, const ParserLimits& limits) {
   first_[0] = 0;
   while (size_ < kMaxCommands) {
     const char* const begin = at;
+    marks_[size_] = marks_at({at, end});
+    if (marks_[size_] != 0) at += kMarksBytes;
     size_t count = 0;
     if (!read_length_line(at, end, '*', count)) return;
     if (count == 0 || count > kMaxArguments - used || static_cast<int64_t>(count) > limits.max_arguments) return;

@@ -8,6 +8,7 @@
 #include <span>
 #include <string_view>
 
+#include "node/resp/marks.h"
 #include "node/resp/parser.h"
 
 namespace guccho::resp {
@@ -29,13 +30,15 @@ class CommandBatch {
   std::span<const std::string_view> args(size_t i) const {
     return {args_.data() + first_[i], args_.data() + first_[i + 1]};
   }
-  // What command `i` takes of the buffer.
+  // What command `i` takes of the buffer, with its marks.
   size_t bytes(size_t i) const { return bytes_[i]; }
+  Marks marks(size_t i) const { return marks_[i]; }
 
  private:
   std::array<std::string_view, kMaxArguments> args_;
   std::array<uint32_t, kMaxCommands + 1> first_{};  // argument of each command, and the end of the last
   std::array<size_t, kMaxCommands> bytes_{};
+  std::array<Marks, kMaxCommands> marks_{};
   size_t size_ = 0;
 };
 

@@ -2,7 +2,7 @@ guccho_library(guccho_runtime
   SOURCES worker/connection/callers.cc worker/connection/client_limits.cc worker/connection/client_socket.cc
           worker/connection/connection.cc worker/connection/connection_end.cc worker/connection/connection_memory.cc
           worker/connection/memory_gate.cc worker/connection/output_gate.cc worker/connection/read_ahead.cc
-          worker/connection/direct_read.cc
+          worker/connection/direct_read.cc worker/connection/marked_requests.cc
           worker/connection/reply_order.cc worker/connection/request_reader.cc worker/connection/request_room.cc
           worker/connection/rights.cc worker/connection/waiting_clients.cc worker/dispatch/admission.cc
           worker/dispatch/clients.cc worker/dispatch/dispatch.cc worker/dispatch/transaction.cc
@@ -33,7 +33,8 @@ guccho_library(guccho_runtime
           router/links/inquiries.cc router/links/message.cc router/links/route.cc router/links/router_reply.cc
           router/links/outages.cc router/links/router_upstream.cc router/links/upstreams.cc
           router/forwarding/client.cc router/forwarding/job.cc router/forwarding/job_command.cc
-          router/forwarding/lanes.cc router/forwarding/replica_reads.cc
+          router/forwarding/lanes.cc router/forwarding/replica_reads.cc router/forwarding/pipelines.cc
+          router/forwarding/waves.cc
           router/fanout/info_totals.cc router/fanout/on_channels.cc router/fanout/on_clients.cc router/fanout/on_info.cc
           router/fanout/on_logs.cc router/fanout/on_nodes.cc router/fanout/on_scan.cc router/fanout/on_scripts.cc
           router/fanout/on_settings.cc router/fanout/on_shards.cc router/fanout/procedures.cc router/fanout/script_copier.cc

@@ -85,7 +85,6 @@ Result<LibraryPtr> Catalog::try_out(std::string_view code, bool limited) {
   }
   Result<Library> library = trial_->run(code, limited);
   if (!library) return fail(library.error().text);
-  library->habits->read_text(code);
   return std::make_shared<const Library>(std::move(*library));
 }
 

@@ -3,9 +3,6 @@
 
 #include <atomic>
 #include <cstdint>
-#include <string_view>
-
-#include "node/base/glob.h"
 
 namespace guccho::scripting {
 
@@ -18,10 +15,6 @@ class Habits {
   // It was undone, since it needed keys that another worker was using. Its later runs begin with all partitions.
   void note_partition_conflict() { needs_all_partitions_.store(true, std::memory_order_relaxed); }
   bool needs_all_partitions() const { return needs_all_partitions_.load(std::memory_order_relaxed); }
-
-  // Before other threads see it. A script that builds the command's name is not found so.
-  void read_text(std::string_view code) { may_publish_ = glob_match("*publish*", code, true); }
-  bool may_publish() const { return may_publish_; }
 
   void note_run() {
     if (is_new()) runs_.fetch_add(1, std::memory_order_relaxed);
@@ -46,7 +39,6 @@ class Habits {
   static constexpr int32_t kSpanningRuns = 8;
   static constexpr uint32_t kRunsToTell = 100;
 
-  bool may_publish_ = false;
   std::atomic<bool> undeclared_{false};
   std::atomic<bool> needs_all_partitions_{false};
   std::atomic<uint32_t> runs_{0};

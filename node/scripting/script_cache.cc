@@ -39,7 +39,6 @@ ScriptCache::Entry ScriptCache::add(std::string_view body, const ScriptHead& hea
   script->sha = sha;
   script->body = body;
   script->head = head;
-  script->habits->read_text(body);
   // A use after this one gets a later time.
   script->last_use = clock_.fetch_add(2, std::memory_order_relaxed) + 1;
   if (origin != Origin::kEval) {

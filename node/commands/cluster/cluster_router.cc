@@ -4,7 +4,8 @@
 //   NUMBER             from the next request on, the replies to writes are kept; answers lineage, session and shard
 //   OUTCOMES lineage session number   the replies that were kept from that request on (runtime/outcome_commands.cc)
 //   PEEK               the connection's blocking pops take nothing (Session::peeks)
-//   AGES               the connection's reads tell of recent commits (Session::wants_ages)
+//   AGES               the connection's reads tell of recent writes (Session::wants_ages)
+//   MARKS              asks whether this node heeds the marks of requests (resp/marks.h)
 //   FOR client [TRACK | WAITED ms]   the next command or transaction is that client's (RoutedClient)
 //   INVALIDATE client [ALL | KEYS key...]   passes an invalidation on; answers whether the client is here
 //   REOPEN slot        the connection has no command for that slot under way (locks/lock_table.h)
@@ -141,6 +142,7 @@ void handlers::cluster_router(Context& c) {
     if (equals_ignore_case("for", c.arg(2))) return name_client(c);
     if (equals_ignore_case("invalidate", c.arg(2))) return pass_invalidation(c);
   }
+  if (is("marks", 0) && c.session->of_router) return c.reply.ok();
   if (is("reopen", 1)) {
     c.host.replicas.reopen_slot(c.caller.client_id, Slot(static_cast<uint16_t>(number(3) % kSlotCount)));
     return c.reply.ok();

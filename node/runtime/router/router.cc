@@ -56,7 +56,11 @@ bool meets_locks(const Connection& c, const CommandSpec& spec) {
 Router::Router(Worker& worker)
     : worker_(worker),
       lanes_(worker, upstreams_,
-             {worker.script_inspector(), worker.connections(), replica_reads_, jobs_, with_state(procedures::across, coordinator_)}),
+             {worker.script_inspector(), worker.connections(), replica_reads_, jobs_, with_state(procedures::across, coordinator_),
+              [this](Connection& c) { pipelines_.go_on(c); }}),
+      pipelines_(worker, upstreams_,
+                 {worker.script_inspector(), worker.connections(), worker.output(), lanes_, jobs_,
+                  with_state(procedures::commit_pipeline, coordinator_)}),
       jobs_(worker, upstreams_,
             {worker.script_inspector(), worker.locator(), worker.connections(), worker.waiting(), worker.tracker(),
              worker.executor(), worker.section_jobs()},
@@ -90,7 +94,9 @@ class Router::Facts final : public RouteFacts {
   }
   bool needs_relay() const override { return !Relay::topics_of(spec_, args_).empty(); }
   bool knows_ports() const override { return router_.ports_.is_current(router_.upstreams_.now()); }
-  bool has_lane(Slot slot) const override { return router_.lanes_.hold(c_, slot); }
+  bool has_lane(Slot slot) const override {
+    return router_.keeps_order(c_, spec_) ? c_.has_outstanding() : router_.lanes_.hold(c_, slot);
+  }
   bool has_written_elsewhere() const override { return !c_.routed.wrote_at.empty() || c_.routed.lost_writes; }
   bool names_client_of_other_node() const override {
     return spec_.handler == commands::handlers::client_tracking ? procedures::redirects_to_other_node(c_, args_)
@@ -185,10 +191,20 @@ Forwarder::Way Router::run_choice(Connection& c, const CommandSpec& spec, std::s
                                   RouteChoice::Kind kind, Target& target) {
   if (c.port_role == PortRole::kSentinel) ports_.inform(c);
   if (spec.has(commands::kBlocking)) jobs_.note_blocking(c.id);
+  c.routed.keeps_order &= c.has_outstanding();
+  if (c.routed.keeps_order && !keeps_order(c, spec)) return Way::kLater;
   if (const std::optional<Way> way = choose_replica(c, spec, args, target)) return *way;
   if (kind == RouteChoice::Kind::kHere) return Way::kHere;
-  if (kind == RouteChoice::Kind::kLane) return enter_lane(c, spec, target.slot);
+  if (kind == RouteChoice::Kind::kLane) {
+    const bool is_served = target.slot && worker_.routes().served.contains(*target.slot);
+    const bool runs_here_later = is_served && keeps_order(c, spec) && c.has_outstanding() && !Pipelines::is_simple(c, spec);
+    return runs_here_later ? Way::kLater : enter_lane(c, spec, target.slot);
+  }
   if (c.has_outstanding()) return Way::kLater;
+  if (keeps_order(c, spec) && !spec.has(commands::kReadonly) && worker_.output().has_unsafe_writes(c)) {
+    pipelines_.hold_until_safe(c);
+    return Way::kHeld;
+  }
   return holds_for_room(c, spec) ? Way::kHeld : Way::kAway;
 }
 
@@ -246,7 +262,14 @@ std::optional<Forwarder::Way> Router::choose_replica(Connection& c, const Comman
   return Way::kHere;
 }
 
+// Reads that may come from replicas need not be current, so they keep no order among themselves.
+bool Router::keeps_order(const Connection& c, const CommandSpec& spec) const {
+  return has_strict_order(c) &&
+         (read_from_for(c, worker_.config()) == config::ReadFrom::kPrimary || !spec.has(commands::kReadonly));
+}
+
 Forwarder::Way Router::enter_lane(Connection& c, const CommandSpec& spec, std::optional<Slot> slot) {
+  if (keeps_order(c, spec)) return c.has_outstanding() && pipelines_.full() ? Way::kLater : Way::kAway;
   if (slot && !c.routed.read_slots.empty() && !spec.has(commands::kReadonly) && !lanes_.may_follow_reads(c, *slot))
     return Way::kLater;
   // What was sent by other routes may come back to be sent elsewhere, and comes first.
@@ -259,10 +282,21 @@ Forwarder::Way Router::enter_lane(Connection& c, const CommandSpec& spec, std::o
 
 Forwarder::Way Router::take_plain(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
                                   Slot slot) {
-  if (worker_.routes().served.contains(slot) && !lanes_.hold(c, slot)) return Way::kHere;
+  c.routed.keeps_order &= c.has_outstanding();
+  if (!keeps_order(c, spec)) {
+    if (c.routed.keeps_order) return Way::kLater;
+    if (worker_.routes().served.contains(slot) && !lanes_.hold(c, slot)) return Way::kHere;
+  }
   const Way way = enter_lane(c, spec, slot);
-  if (way == Way::kAway) lanes_.take(c, c.replies.reserve(), spec, args, slot, {});
+  if (way == Way::kAway) send(c, c.replies.reserve(), spec, args, slot, {});
   return way;
+}
+
+void Router::send(Connection& c, uint64_t sequence, const CommandSpec& spec, std::span<const std::string_view> args,
+                  Slot slot, const Lanes::Extras& extras) {
+  if (!keeps_order(c, spec)) return lanes_.take(c, sequence, spec, args, slot, extras);
+  c.routed.keeps_order = true;
+  pipelines_.take(c, sequence, spec, args, slot, extras);
 }
 
 bool Router::may_join(const Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
@@ -305,7 +339,7 @@ void Router::forward(Connection& c, uint64_t sequence, const CommandSpec& spec, 
   extras.awaits_invalidations =
       c.tracking && sequence + 1 == c.replies.outstanding().next() && tracking_.may_invalidate(c, spec, args);
   if (extras.awaits_invalidations && c.held() == Hold::kNone) c.hold(Hold::kDrain);
-  lanes_.take(c, sequence, spec, args, slot, extras);
+  send(c, sequence, spec, args, slot, extras);
 }
 
 Job& Router::start(const Procedure& procedure, Connection& c, uint64_t sequence, const CommandSpec& spec,
@@ -401,6 +435,7 @@ void Router::send_away(uint64_t client) {
 
 void Router::rights_changed(const Connection& c) {
   if (Job* job = jobs_.of_client(c.id)) job->rights_changed();
+  pipelines_.rights_changed(c);
 }
 
 void Router::client_closed(uint64_t client) {
@@ -410,6 +445,7 @@ void Router::client_closed(uint64_t client) {
 void Router::client_gone(uint64_t client) {
   jobs_.client_gone(client);
   lanes_.client_gone(client);
+  pipelines_.client_gone(client);
   replica_reads_.client_gone(client);
   coordinator_.watches.erase(client);
 }
@@ -417,8 +453,9 @@ void Router::client_gone(uint64_t client) {
 // ---- the loop ----
 
 void Router::flush() {
+  pipelines_.look_at_own_writes();
   for (bool has_sent = true; has_sent; has_sent = upstreams_.flush()) {
-    while (release_for_room() || jobs_.run() || lanes_.fail_given_up()) {
+    while (release_for_room() || pipelines_.run() || jobs_.run() || lanes_.fail_given_up()) {
     }
     // A forwarded command may publish, and its message must reach the other workers behind those of this turn.
     if (worker_.mailbox().has_news()) worker_.share_results();
@@ -440,6 +477,7 @@ void Router::step() {
   upstreams_.check();
   jobs_.step();
   lanes_.step();
+  pipelines_.step();
   relay_.step();
   tracking_.look_after_table();
   const config::ReadFrom read_from = worker_.config().router_read_from;

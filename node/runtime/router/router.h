@@ -1,6 +1,6 @@
 // The router port of one worker: it makes the cluster look like one server. A command takes one of three ways
 // (choice.h): this node serves it as on the cluster port, it goes into a lane (lanes.h), or it becomes a job (job.h). A
-// job on keys of several primaries runs in a span (span.h).
+// job on keys of several primaries runs in a span (span.h). Pipelined commands wait for their turn first (pipelines.h).
 //
 // Replies come in the order sent. A command that was not executed waits up to router-max-wait for a node that serves
 // it. The outcome of a write whose reply was lost with the connection is inquired (inquiries.h). A read is sent again.
@@ -15,7 +15,7 @@
 #include "node/runtime/router/fanout/procedures.h"
 #include "node/runtime/router/fanout/script_copier.h"
 #include "node/runtime/router/fanout/settings_copier.h"
-#include "node/runtime/router/forwarding/lanes.h"
+#include "node/runtime/router/forwarding/pipelines.h"
 #include "node/runtime/router/pubsub/procedures.h"
 #include "node/runtime/router/pubsub/remote_redirects.h"
 #include "node/runtime/router/search/cluster_catalog.h"
@@ -56,7 +56,7 @@ class Router final : public Forwarder {
   void send_away(uint64_t client) override;
   void flush() override;
   bool active() const override {
-    return !lanes_.empty() || jobs_.has_sleepers() || !upstreams_.inquiries().empty() || lock_recovery_.is_urgent() ||
+    return !lanes_.empty() || !pipelines_.empty() || jobs_.has_sleepers() || !upstreams_.inquiries().empty() || lock_recovery_.is_urgent() ||
            coordinator_.scheduler.has_queues();
   }
   bool has_delayed_messages() const override { return upstreams_.has_delays(); }
@@ -77,7 +77,10 @@ class Router final : public Forwarder {
   bool has_room_for_job() const { return jobs_.has_room(coordinator_.scheduler.size()); }
   bool holds_for_room(Connection& c, const commands::CommandSpec& spec);
   bool release_for_room();
+  bool keeps_order(const Connection& c, const commands::CommandSpec& spec) const;
   Way enter_lane(Connection& c, const commands::CommandSpec& spec, std::optional<Slot> slot);
+  void send(Connection& c, uint64_t sequence, const commands::CommandSpec& spec, std::span<const std::string_view> args,
+            Slot slot, const Lanes::Extras& extras);
   void tell_sentinel_clients(const cluster::View& view);
   void forward(Connection& c, uint64_t sequence, const commands::CommandSpec& spec,
                std::span<const std::string_view> args, const Target& target, bool reads_count);
@@ -94,6 +97,7 @@ class Router final : public Forwarder {
   // forwarding/
   ReplicaReads replica_reads_{worker_, upstreams_};
   Lanes lanes_;
+  Pipelines pipelines_;
   // fanout/
   ScriptCopier script_copier_{upstreams_, jobs_};
   SettingsCopier settings_copier_{jobs_};

@@ -54,7 +54,10 @@ bool Worker::apply_in_borrowed_turn(dataset::Batch& batch) {
 void Worker::send_released_replies(size_t& connections_left) {
   if (!output_.take_released()) return;
   const std::unique_lock borrowed = begin_borrowed_turn();
-  if (!borrowed || !connections_.scheduled().empty() || output_.waiting_connections() > connections_left) return wake();
+  if (!borrowed || !connections_.scheduled().empty() || output_.has_awaited_writes() ||
+      output_.waiting_connections() > connections_left) {
+    return wake();
+  }
   connections_left -= output_.waiting_connections();
   output_.flush();
   end_borrowed_turn(clock_.command_start);

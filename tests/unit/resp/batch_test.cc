@@ -35,6 +35,19 @@ TEST(CommandBatch, WholeCommandsInOrder) {
             (std::vector<Command>{{"GET", "a"}, {"SET", "bc", ""}, {"PING"}}));
 }
 
+TEST(CommandBatch, MarksBelongToTheNextCommand) {
+  const std::array text = text_of_marks(kFollowsInChain | kKeepsReply);
+  const std::string marks(text.data(), text.size());
+  const std::string bytes = marks + kGet + kGet + marks;
+  CommandBatch batch;
+  batch.parse(bytes, {});
+  ASSERT_EQ(batch.size(), 2u);
+  EXPECT_EQ(batch.marks(0), kFollowsInChain | kKeepsReply);
+  EXPECT_EQ(batch.bytes(0), marks.size() + kGet.size());
+  EXPECT_EQ(batch.marks(1), 0);
+  for (const char* other : {"*-1\r\n*1", "*-42\r\n", "*-09\r\n", "*-111\r\n", "$-11\r\n"}) EXPECT_EQ(marks_at(other), 0) << other;
+}
+
 TEST(CommandBatch, StopsAtWhatTheParserMustJudge) {
   for (const char* rest :
        {"PING\r\n", "*0\r\n", "*-1\r\n", "*1\r\n:4\r\n", "*1\r\n$-1\r\n", "*1\r\n$x\r\n", "*01\r\n$1\r\na\r\n",

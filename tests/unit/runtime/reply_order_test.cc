@@ -34,6 +34,23 @@ TEST(ReplyOrderTest, WhatIsMadeHereWaitsBehindThePlacesBeforeIt) {
   EXPECT_EQ(order.next(), 3u);
 }
 
+TEST(ReplyOrderTest, ARevokedReplyIsReplaced) {
+  for (const std::string& old : {std::string("old"), std::string(5000, 'o')}) {
+    ReplyOrder order;
+    resp::Buffer out;
+    const std::array places = {order.reserve(false), order.reserve(false), order.reserve(false)};
+    order.fill(places[1], old, out);
+    order.fill(places[2], "c", out);
+    order.revoke(places[1]);
+    EXPECT_EQ(order.bytes(), 1u);
+    order.fill(places[0], "a", out);
+    EXPECT_EQ(out.view(), "a");
+    order.fill(places[1], "b", out);
+    EXPECT_EQ(out.view(), "abc");
+    EXPECT_EQ(order.bytes(), 0u);
+  }
+}
+
 TEST(ReplyOrderTest, PlacesThatAreNotReservedArePassedOver) {
   ReplyOrder order;
   resp::Buffer out;

@@ -16,7 +16,7 @@ using Cause = Ending::Cause;
 bool gains_from_copies(const commands::CommandSpec& spec) {
   using enum commands::Spanning;
   return commands::is_script_call(spec) || spec.split_move != nullptr ||
-         std::ranges::contains(std::array{kValue, kCombine, kIntersect, kSubtract}, spec.spanning);
+         std::ranges::contains(std::array{kValue, kPop, kCombine, kIntersect, kSubtract}, spec.spanning);
 }
 
 Steps make_attempt(Span& span, Attempt::Way way, const Span::Body& body) {

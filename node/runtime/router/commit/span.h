@@ -14,20 +14,12 @@
 #include "node/runtime/router/commit/ending.h"
 #include "node/runtime/router/commit/finishes.h"
 #include "node/runtime/router/commit/script_fibers.h"
+#include "node/runtime/router/forwarding/client.h"
 
 namespace guccho::runtime {
 
 class Attempt;
 using Words = std::span<const std::string_view>;
-
-inline bool may_span_primaries(const WorkerState& worker) {
-  return worker.config().router_span_primaries && !worker.routes().has_other_server;
-}
-
-// Whether single commands take part in the locks: see the directive router-atomic-commands.
-inline bool isolates_commands(const WorkerState& worker) {
-  return worker.config().router_atomic_commands && may_span_primaries(worker);
-}
 
 struct Span {
   // Adds the transaction's commands. It runs once for each attempt.

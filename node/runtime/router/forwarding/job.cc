@@ -100,6 +100,7 @@ void Job::send(Call& call, const cluster::NodeView& node) {
   jobs.sent_[ticket] = {this, &call};
   call.state = Call::State::kUnderWay;
   call.fault = Fault::kNone;
+  call.message.marks = upstream.takes_marks() ? call.marks : 0;
   if (!call.preface.empty()) upstream.tell(call.preface);
   upstream.send(call.message, call.asking || call.route.asks(), blocks ? Instant::max() : deadline_, jobs, ticket);
 }
@@ -496,6 +497,7 @@ void Jobs::replied(uint64_t ticket, std::string_view reply, std::string_view fir
   call->marked = from.is_marked();
   call->generation = from.generation();
   call->upstream = from.number();
+  call->unchanged_since = from.unchanged_since();
   if (!outcome.refused() && call->message.writes) job->note_write_at(from.number());
 }
 

@@ -44,6 +44,7 @@ struct Call {
   std::string preface;                    // a command that goes first, and whose reply does not count
   bool asking = false;
   bool alone = false;             // on a connection of its own, where it may wait
+  resp::Marks marks = 0;          // of its message, if the node takes them
   bool is_exec = false;           // it is the job's whole transaction
   Fault stops_at = Fault::kNone;  // Job::at_owners() leaves this refusal to the procedure
 
@@ -55,6 +56,7 @@ struct Call {
   bool marked = false;
   uint64_t generation = 0;
   uint32_t upstream = 0;  // its number
+  Instant unchanged_since = Instant::max();
   std::unique_ptr<Lease> lease;
 
   bool ok() const { return state == State::kDone && !reply.starts_with('-'); }
@@ -172,6 +174,8 @@ class Job {
   void answer(const Call& call);
   // Ends a job that came before its command. The connection dispatches the command now.
   void proceed();
+  // The job ends without answers. Returns its client, unless that is gone or was answered.
+  Connection* take_client();
   // The error of a call that is not ok().
   std::string failure(const Call& call) const;
 
@@ -196,7 +200,6 @@ class Job {
   void extend_patience();
   void hang_up();
   std::vector<Lease*> waiting_leases() const;
-  Connection* take_client();
   bool has_follower();
   void take_follower();
   void set_counted(Counted counted);

@@ -47,7 +47,10 @@ Connection* Lanes::release(Forward& forward) {
   spare_.push_back(&forward);
   Connection* c = std::exchange(forward.client, nullptr);
   if (c == nullptr) return nullptr;
-  if (--c->routed.in_lanes == 0) c->routed.read_slots.clear();
+  if (--c->routed.in_lanes == 0) {
+    c->routed.read_slots.clear();
+    if (c->routed.in_pipeline != 0) uses_.go_on(*c);
+  }
   return c->closing() ? nullptr : c;
 }
 
@@ -69,17 +72,19 @@ void Lanes::take(Connection& c, uint64_t sequence, const commands::CommandSpec& 
   f.client = &c;
   f.sequence = sequence;
   f.order = ++next_order_;
-  f.deadline = upstreams_.now() + worker_.config().router_max_wait;
+  f.deadline = extras.deadline.value_or(upstreams_.now() + worker_.config().router_max_wait);
   f.at_replica = extras.replica != nullptr;
   f.awaits_invalidations = extras.awaits_invalidations;
   f.message.client = extras.client;
-  f.probe = f.rests = f.parked = f.waited = false;
+  f.probe = f.waited = false;
+  f.rests = upstreams_.now() >= f.deadline && extras.deadline;
+  f.parked = extras.has_waited;
   f.route = Route(slot);
   f.message.request.clear();
   append_encoded(f.message.request, args);
   f.message.describe(uses_.script_inspector, spec, args);
   f.message.kept = f.message.writes;
-  f.spans = f.message.script && uses_.script_inspector.begins_with_locks(spec, args);
+  f.spans = extras.spans || (f.message.script && uses_.script_inspector.begins_with_locks(spec, args));
   if (!f.message.writes && !f.at_replica) note_read(c, f);
   held_bytes_ += f.message.request.size();
   ++c.routed.in_lanes;
@@ -111,13 +116,12 @@ void Lanes::note_read(Connection& c, Forward& f) {
 // ---- sending ----
 
 void Lanes::submit(Forward& f) {
-  const bool behind_others = !lanes_.empty() && lanes_.contains(f.route.slot().value);
-  if (behind_others || try_send(f) == Attempt::kWaits) park(f);
+  if (f.rests || has_lane(f.route.slot()) || try_send(f) == Attempt::kWaits) park(f);
 }
 
 void Lanes::read_at_primary(Forward& f) {
   if (f.client != nullptr) uses_.replica_reads.distrust(*f.client);
-  f.at_replica = false;
+  f.at_replica = f.rests = false;
   f.parked = true;
   submit(f);
 }

@@ -30,7 +30,8 @@ class Lanes final : public Sender {
     ConnectionTable& connections;
     ReplicaReads& replica_reads;
     Jobs& jobs;
-    Procedure run_with_locks;  // for a script that needs other slots too
+    Procedure run_with_locks;                // for a script that needs other slots too
+    std::function<void(Connection&)> go_on;  // its last command has left the lanes, and others wait in its pipeline
   };
   Lanes(WorkerState& worker, Upstreams& upstreams, Uses uses)
       : worker_(worker), upstreams_(upstreams), uses_(std::move(uses)) {}
@@ -39,10 +40,11 @@ class Lanes final : public Sender {
   bool full() const { return held_bytes_ >= kMaxHeldBytes; }
   // Whether the connection may have commands of the slot here, so that its next one must come here too.
   bool hold(const Connection& c, Slot slot) const {
-    return c.routed.in_lanes != 0 &&
-           (loads_[slot.value].count != 0 || (!lanes_.empty() && lanes_.contains(slot.value)));
+    return c.routed.in_lanes != 0 && (loads_[slot.value].count != 0 || has_lane(slot));
   }
 
+  // Commands of the slot wait here.
+  bool has_lane(Slot slot) const { return !lanes_.empty() && lanes_.contains(slot.value); }
   // No command of the slot leaves before those that are under way are answered.
   bool is_settled(Slot slot) const {
     return loads_.empty() || loads_[slot.value].count == 0 || lanes_.contains(slot.value);
@@ -55,6 +57,10 @@ class Lanes final : public Sender {
     Upstream* replica = nullptr;  // where a read is tried first
     commands::RoutedClient client = {};
     bool awaits_invalidations = false;  // see Jobs::answer_with_invalidations()
+    // Of a command that has waited in its connection's pipeline.
+    bool has_waited = false;
+    bool spans = false;                    // a script that has asked for locks
+    std::optional<Instant> deadline = {};  // from its first try
   };
   void take(Connection& c, uint64_t sequence, const commands::CommandSpec& spec, std::span<const std::string_view> args,
             Slot slot, const Extras& extras);

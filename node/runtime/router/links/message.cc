@@ -39,11 +39,13 @@ size_t Message::write_to(resp::Buffer& out, bool asking) const {
   if (asking) out.append("*1\r\n$6\r\nASKING\r\n");
   const bool in_multi = transaction || wrapped();
   if (in_multi) out.append(opening.empty() ? resp::kMultiRequest : opening);
-  // The node keeps the reply to a read only if an empty request comes before it.
-  const std::string_view keep = kept && !writes ? "*0\r\n" : "";
-  if (!in_multi && !keep.empty()) out.append(keep);
+  // The node keeps the reply to a read only if it has that mark, or if an empty request comes before it.
+  const bool keeps_read = kept && !writes;
+  const std::array text = resp::text_of_marks(marks | (keeps_read ? resp::kKeepsReply : 0));
+  const std::string_view before = marks != 0 ? std::string_view(text.data(), text.size()) : keeps_read ? "*0\r\n" : "";
+  if (!in_multi && !before.empty()) out.append(before);
   out.append(request);
-  if (in_multi) out.append(keep);
+  if (in_multi) out.append(before);
   if (in_multi) out.append(proxy_exec.empty() ? resp::kExecRequest : proxy_exec);
   return (client.id != 0 ? 1 : 0) + (asking ? 1 : 0) + (in_multi ? commands + 1 : commands - 1);
 }
@@ -75,10 +77,15 @@ std::string encode(std::span<const std::string_view> words) {
   return request;
 }
 
-std::vector<std::string_view> decode(std::string_view request) {
+void decode(std::string_view request, std::vector<std::string_view>& words) {
   resp::Elements elements(request);
-  std::vector<std::string_view> words(elements.left());
+  words.resize(elements.left());
   for (std::string_view& word : words) word = resp::text_of(elements.next());
+}
+
+std::vector<std::string_view> decode(std::string_view request) {
+  std::vector<std::string_view> words;
+  decode(request, words);
   return words;
 }
 

@@ -12,6 +12,7 @@
 #include "node/commands/part.h"
 #include "node/commands/session.h"
 #include "node/resp/buffer.h"
+#include "node/resp/marks.h"
 #include "node/runtime/router/links/router_reply.h"
 #include "node/scripting/script_cache.h"
 
@@ -27,6 +28,7 @@ struct Message {
   bool writes = false;
   bool kept = false;  // the node is asked for its outcome if the link breaks
   bool script = false;
+  resp::Marks marks = 0;                               // of its last request; only if Upstream::takes_marks()
   bool may_be_delayed = false;                         // see Upstreams::delay()
   bool checks_rights = false;                          // commands::checks_rights_itself, of it or of a command in it
   commands::RoutedClient client = {};                  // for client-side caching
@@ -51,6 +53,7 @@ inline std::string encode(std::initializer_list<std::string_view> words) {
 }
 // The words of the first command, as views into `request`.
 std::vector<std::string_view> decode(std::string_view request);
+void decode(std::string_view request, std::vector<std::string_view>& words);
 
 // Valid while the bytes are from which it was made.
 class Outcome {

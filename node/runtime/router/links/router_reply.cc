@@ -21,6 +21,7 @@ constexpr auto kFaults = std::to_array<std::pair<std::string_view, Fault>>({
     {commands::kLockBusy, Fault::kLockBusy},
     {commands::kLockPaused, Fault::kPaused},
     {commands::kScriptSpans, Fault::kScriptSpans},
+    {commands::kBehindFailure, Fault::kBehindFailure},
     {"TRYAGAIN Multiple keys", Fault::kKeysMoving},
     {"TRYAGAIN", Fault::kNotNow},
     {"MASTERDOWN", Fault::kNotNow},

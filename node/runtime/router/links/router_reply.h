@@ -43,6 +43,7 @@ enum class Fault : uint8_t {
   kKeysMoving,  // a slot moves key by key, and only some of the keys are there
   kUnblocked,   // the node has stopped being a primary
   kPaused,
+  kBehindFailure,  // see resp::kFollowsInChain
   kSlotLocked,
   kLockBusy,
   kInDoubt,      // one of the last two, for a lock that does not end by itself

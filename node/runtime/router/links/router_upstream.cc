@@ -8,6 +8,7 @@
 
 #include "node/base/clock.h"
 #include "node/base/log.h"
+#include "node/locks/commit_times.h"
 #include "node/net/link_watch.h"
 #include "node/net/peer_login.h"
 #include "node/net/sockets.h"
@@ -103,6 +104,8 @@ void Upstream::greet(const cluster::NodeView& node, bool is_self) {
   if (kind_.purpose == Purpose::kReplicaReads) say(Greeting::kRequired, {"READONLY"});
   if (kind_.purpose == Purpose::kPeeks) say(Greeting::kRequired, {"CLUSTER", "ROUTER", "PEEK"});
   if (kind_.purpose == Purpose::kAgedReads) say(Greeting::kOptional, {"CLUSTER", "ROUTER", "AGES"});
+  takes_marks_ &= !node.is_other_server();
+  if (kind_.purpose == Purpose::kCommands && !node.is_other_server()) say(Greeting::kMarks, {"CLUSTER", "ROUTER", "MARKS"});
   numbering_ = Numbering::kNotAsked;
   if (wants_numbers()) say(Greeting::kNumber, {"CLUSTER", "ROUTER", "NUMBER"});
 }
@@ -153,7 +156,7 @@ void Upstream::send(const Message& message, bool asking, Instant deadline, Sende
   const size_t loads = names_scripts ? give_scripts(message) : 0;
   const size_t replies_before = loads + message.write_to(out_, asking);
   requests_ += replies_before + 1;
-  under_way_.push_back({&sender, ticket, sent_ + out_.size(), deadline, replies_before, names_scripts,
+  under_way_.push_back({&sender, ticket, sent_ + out_.size(), deadline, replies_before, names_scripts, message.marks,
                         message.kept ? requests_ : 0, waited_});
   message.may_be_delayed ? pool_.delay(*this) : flush_later();
 }
@@ -302,6 +305,7 @@ void Upstream::drain() {
 }
 
 void Upstream::take_replies() {
+  read_at_.reset();
   while (!in_.empty()) {
     const resp::FrameStatus status = framer_.next(in_.view());
     if (status == resp::FrameStatus::kNeedMore) {
@@ -319,6 +323,16 @@ void Upstream::take_replies() {
   }
 }
 
+// Returns the read's own reply. One that was skipped for its size has no age.
+std::string_view Upstream::take_age(std::string_view reply) {
+  constexpr std::string_view kPair = "*2\r\n";
+  if (!reply.starts_with(kPair)) return reply;
+  const size_t last_line = reply.rfind(':');
+  if (!read_at_) read_at_ = monotonic_now();
+  unchanged_since_ = locks::CommitTimes::unchanged_since(Micros(resp::integer_of(reply.substr(last_line))), *read_at_);
+  return reply.substr(kPair.size(), last_line - kPair.size());
+}
+
 void Upstream::take_reply(std::string_view reply) {
   if (!greeting_steps_.empty()) return take_greeting(reply);
   if (listener_) return listener_(reply);
@@ -331,7 +345,9 @@ void Upstream::take_reply(std::string_view reply) {
   const UnderWay first = under_way_.front();
   under_way_.pop_front();
   if (first.names_scripts && (!first_error_.empty() || reply.contains(kNoScriptReply))) given_scripts_.clear();
+  if ((first.marks & resp::kAsksAge) != 0) reply = take_age(reply);
   if (first.sender != nullptr) first.sender->replied(first.ticket, reply, first_error_, *this);
+  unchanged_since_ = Instant::max();
   first_error_.clear();
   if (reply.front() != '-' || state_ != State::kOpen) [[likely]]
     return;
@@ -348,6 +364,13 @@ void Upstream::take_greeting(std::string_view reply) {
   if (step == Greeting::kHello) remote_client_ = client_id_in(reply);
   if (step == Greeting::kNumber) {
     take_session(reply);
+  } else if (step == Greeting::kMarks && !ends_by_itself(fault)) {
+    // Their senders send them again without marks.
+    takes_marks_ = fault == Fault::kNone;
+    if (!takes_marks_ && std::ranges::any_of(under_way_, &UnderWay::marks)) {
+      not_before_ = {};
+      return lose(Millis(0));
+    }
   } else if (step == Greeting::kMark) {
     marked_ = text == node_.view();
   } else if (step == Greeting::kId && fault == Fault::kNoRights) {

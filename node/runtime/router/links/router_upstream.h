@@ -26,7 +26,7 @@ enum class Purpose : uint8_t {
   kCommands,
   kQuestions,  // that must not wait behind paused writes
   kReplicaReads,
-  kAgedReads,  // see Session::wants_ages
+  kAgedReads,  // of all keys; see Session::wants_ages
   // Of transactions over several primaries. A request for a lock may wait for memory, and a step must not wait behind
   // it. The outcomes of both are not kept.
   kLocks,
@@ -76,6 +76,11 @@ class Upstream final : public EventHandler {
   uint64_t generation() const { return generation_; }
   // The node knows that this is a router's connection (CLUSTER ROUTER HELLO), or knew it when the socket was lost.
   bool is_marked() const { return marked_; }
+  // Whether messages may have marks. Before the node has answered the greeting, this is what it said last.
+  bool takes_marks() const { return takes_marks_; }
+  // During Sender::replied(), for a message with resp::kAsksAge: its slots have not changed at the node since this time of
+  // our clock. Instant::max(): the node has not told.
+  Instant unchanged_since() const { return unchanged_since_; }
   // What the other node calls this connection (CLIENT ID); 0 before it has answered the greeting.
   uint64_t remote_client() const { return greeting_steps_.empty() ? remote_client_ : 0; }
   // The error with which the node refused the last attempt to connect. Empty: it did not.
@@ -114,7 +119,7 @@ class Upstream final : public EventHandler {
 
  private:
   enum class State : uint8_t { kClosed, kConnecting, kOpen };
-  enum class Greeting : uint8_t { kRequired, kOptional, kHello, kMark, kId, kNumber };
+  enum class Greeting : uint8_t { kRequired, kOptional, kHello, kMark, kId, kNumber, kMarks };
   enum class Numbering : uint8_t { kNotAsked, kAtReplica, kRefused, kOn };
   struct UnderWay {
     Sender* sender = nullptr;
@@ -123,6 +128,7 @@ class Upstream final : public EventHandler {
     Instant deadline = Instant::max();
     size_t replies_before = 0;
     bool names_scripts = false;
+    resp::Marks marks = 0;
     uint64_t kept_number = 0;  // of its last request; 0: its outcome is not kept
     uint64_t waited = 0;       // the link's waited_ when it was sent
   };
@@ -135,6 +141,7 @@ class Upstream final : public EventHandler {
   bool write_from(resp::Buffer& bytes, uint64_t& written);
   void take_replies();
   void take_reply(std::string_view reply);
+  std::string_view take_age(std::string_view reply);
   void greet(const cluster::NodeView& node, bool is_self);
   void take_greeting(std::string_view reply);
   void take_session(std::string_view reply);
@@ -176,6 +183,9 @@ class Upstream final : public EventHandler {
   std::deque<Greeting> greeting_steps_;  // still to be answered
   std::string refusal_;
   bool marked_ = false;
+  bool takes_marks_ = kind_.purpose == Purpose::kCommands;
+  Instant unchanged_since_ = Instant::max();
+  std::optional<Instant> read_at_;  // no earlier than the last read from the socket
   uint64_t remote_client_ = 0;
   Numbering numbering_ = Numbering::kNotAsked;
   LinkSession session_;

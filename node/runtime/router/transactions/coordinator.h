@@ -13,11 +13,20 @@ struct Coordinator {
   // For each command or transaction of a pipeline that runs in one job.
   static constexpr size_t kMostKeysOfFollower = 16;
   static constexpr size_t kMostBytesOfFollower = locks::Scheduler::kMostBytes / (Job::kMaxFollowers + 1);
+  static constexpr int kMostAbsentScore = 8;
 
   Span::Shared shared;
   SpanScheduler scheduler;
   Peeks peeks;
   std::unordered_map<uint64_t, RemoteWatches> watches;  // by client
+  int absent_score = 0;
+
+  // A DEL or UNLINK of absent keys needs no commit. A look at the keys costs a third of one, so it comes first while
+  // most of these commands delete nothing.
+  bool expects_absent_keys() const { return absent_score >= kMostAbsentScore / 2; }
+  void note_deletion(bool has_found_keys) {
+    absent_score = has_found_keys ? absent_score / 2 : std::min(absent_score + 1, kMostAbsentScore);
+  }
 
   // For the commands of such a job. The first one must not wait long for the slots of a later one.
   Span pipeline_span(Job& job) {

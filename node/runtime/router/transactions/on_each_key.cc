@@ -1,11 +1,10 @@
-// MGET, MSET, DEL and their kin. Writes to several primaries take locks, and reads only when a commit came between.
+// MGET, MSET, DEL and their kin. Writes to several primaries take locks, and reads only when writes came between.
+// A deletion that finds no key is a read.
 #include <fmt/core.h>
 
 #include <algorithm>
 #include <deque>
 
-#include "node/base/clock.h"
-#include "node/locks/commit_times.h"
 #include "node/resp/reply_reader.h"
 #include "node/runtime/router/transactions/procedures.h"
 #include "node/runtime/router/transactions/span_commands.h"
@@ -23,32 +22,41 @@ bool has_several_owners(const Job& job) {
   return false;
 }
 
-// Removes the age of a commit from the reply (Session::wants_ages).
-std::optional<Micros> take_commit_age(Call& call) {
-  if (!call.reply.starts_with('%')) return std::nullopt;
-  resp::Elements pair(call.reply.replace(0, 2, "*2"));
-  const Micros age(resp::integer_of(pair.next()));
-  call.reply.erase(0, call.reply.size() - pair.rest().size());
-  return age;
+bool deletes(const JobCommand& command) {
+  return command.spec->deletes_keys();
 }
 
-// It answers, unless the command needs locks.
-Steps try_without_locks(Job& job) {
-  constexpr int kMostReads = 2;
-  if (job.command().spec->has(commands::kWrite) && has_several_owners(job)) co_return;
-  for (int reads = 0; reads < kMostReads; ++reads) {
-    Split split(job, job.command());
-    const std::span<Call> calls = split.newest_calls();
-    if (calls.size() > 1 && job.command().spec->has(commands::kWrite)) co_return;  // slots without an owner
-    for (Call& call : calls) call.purpose = calls.size() > 1 ? Purpose::kAgedReads : Purpose::kCommands;
-    const Instant began = job.upstreams.now();
+resp::Marks marks_of_read(const JobCommand& command) {
+  return resp::kAsksAge | (deletes(command) ? resp::kCountsNothing : 0);
+}
+
+// Whether a deletion must go on with a commit.
+bool has_found_keys(const JobCommand& command, std::span<const Call> calls) {
+  return deletes(command) && std::ranges::any_of(calls, [](const Call& call) { return call.reply != ":0\r\n"; });
+}
+
+// It answers, unless the command needs locks. All parts hold at the moment when they were sent, unless their slots have
+// changed since. If only one has, it holds at the moment when it ran. The others are then read again, and must still be
+// unchanged.
+Steps try_without_locks(Job& job, const Coordinator& coordinator) {
+  const JobCommand& command = job.command();
+  const bool writes = command.spec->has(commands::kWrite);
+  const bool only_looks = writes && has_several_owners(job);
+  if (only_looks && !(deletes(command) && coordinator.expects_absent_keys())) co_return;
+  Split split(job, command, only_looks);
+  const std::span<Call> calls = split.newest_calls();
+  if (calls.size() > 1 && writes && !only_looks) co_return;  // slots without an owner
+  for (Call& call : calls) call.marks = calls.size() > 1 ? marks_of_read(command) : 0;
+  const Instant began = job.upstreams.now();
+  const auto has_changed = [began](const Call& call) { return call.marks != 0 && call.unchanged_since >= began; };
+  co_await job.at_owners(calls);
+  if (!only_looks && std::ranges::count_if(calls, has_changed) == 1 && std::ranges::all_of(calls, &Call::ok)) {
+    for (Call& call : calls) has_changed(call) ? void(call.marks = 0) : void(call.state = Call::State::kNotDone);
     co_await job.at_owners(calls);
-    const auto duration = std::chrono::ceil<Micros>(monotonic_now() - began);
-    bool is_isolated = true;
-    for (Call& call : calls) is_isolated &= locks::CommitTimes::precedes_read(take_commit_age(call), duration);
-    if (split.refine()) co_return;
-    if (is_isolated || calls.size() == 1 || !std::ranges::all_of(calls, &Call::ok)) co_return split.answer();
   }
+  if (only_looks && has_found_keys(command, calls)) co_return;
+  const bool is_final = std::ranges::none_of(calls, has_changed) || !std::ranges::all_of(calls, &Call::ok);
+  if (!split.refine() && is_final) split.answer();
 }
 
 // It answers, unless the slots cannot be locked.
@@ -65,6 +73,7 @@ Steps try_with_locks(Job& job, Coordinator& coordinator) {
     const Span::Body deferred = [&command](Attempt& attempt) { return spanning::delete_at_commit(attempt, command); };
     co_await span.run(deferred);
   }
+  if (deletes(job.command())) coordinator.note_deletion(reply != ":0\r\n");
   if (!span.ending.is_for(Ending::Cause::kCannotLock))
     span.ending.is_good() ? job.answer(reply) : job.fail(span.ending.error);
 }
@@ -78,7 +87,7 @@ Steps run_one(Job& job, Coordinator& coordinator) {
     co_return job.fail(fmt::format("ERR wrong number of arguments for '{}' command", job.command().spec->name));
   const auto is_answered = [&job, place = job.sequence] { return job.client == nullptr || job.sequence != place; };
   if (isolates_commands(job.worker)) {
-    co_await try_without_locks(job);
+    co_await try_without_locks(job, coordinator);
     if (!is_answered()) co_await try_with_locks(job, coordinator);
     if (is_answered()) co_return;
   }
@@ -95,16 +104,17 @@ std::vector<const JobCommand*> commands_of(const Job& job) {
   return all;
 }
 
-// It answers up to the first read that needs another try. The later ones must not be older than that one's result.
+// It answers up to the first read that needs another try, or the first deletion that finds a key. The later ones must
+// not be older than that one's result.
 Steps read_together(Job& job) {
   std::deque<Split> splits;
   std::vector<Call> calls;
   for (const JobCommand* read : commands_of(job)) {
-    for (Call& call : splits.emplace_back(job, *read).newest_calls()) {
+    for (Call& call : splits.emplace_back(job, *read, deletes(*read)).newest_calls()) {
       const cluster::NodeView* owner = call.route.next_node(job.view());
       if (owner == nullptr || !is_reachable(*owner)) co_return;
       call.node = owner->id;
-      call.purpose = Purpose::kAgedReads;
+      call.marks = marks_of_read(*read);
       calls.push_back(std::move(call));
     }
   }
@@ -112,14 +122,13 @@ Steps read_together(Job& job) {
   constexpr Millis kPatience{250};
   const Instant began = job.upstreams.now();
   co_await job.at_nodes(calls, kPatience);
-  const auto duration = std::chrono::ceil<Micros>(monotonic_now() - began);
   Call* answered = calls.data();
   for (Split& split : splits) {
     for (Call& call : split.newest_calls()) {
       call = std::move(*answered++);
-      if (!call.ok() || !locks::CommitTimes::precedes_read(take_commit_age(call), duration)) co_return;
+      if (!call.ok() || call.unchanged_since >= began) co_return;
     }
-    if (job.client == nullptr) co_return;
+    if (job.client == nullptr || has_found_keys(job.command(), split.newest_calls())) co_return;
     split.answer();
   }
 }
@@ -131,26 +140,28 @@ Steps run_commands(Attempt& attempt, std::span<const JobCommand* const> writes, 
   }
 }
 
-// It answers all commands or none.
-Steps write_together(Job& job, Coordinator& coordinator) {
-  const std::vector<const JobCommand*> writes = commands_of(job);
-  std::vector<std::string> replies(writes.size());
-  Span span = coordinator.pipeline_span(job);
-  for (const JobCommand* write : writes) span.need(*write->spec, write->args);
-  const Span::Body body = [&](Attempt& attempt) { return run_commands(attempt, writes, replies); };
-  co_await coordinator.scheduler.run(span, body, SpanScheduler::Sharing::kAnySlots);
-  if (!span.ending.is_good() && !span.ending.is_for(Ending::Cause::kUncertain)) co_return;
-  job.worker.stats().router_spans.add(writes.size());
-  if (span.ending.is_good()) job.worker.stats().transaction_commits.add(writes.size() - 1);
-  for (const std::string& reply : replies) span.ending.is_good() ? job.answer(reply) : job.fail(span.ending.error);
-}
-
 bool can_be_joined(const commands::CommandSpec& spec, Words args) {
   return spec.scope == commands::Scope::kEachKey && spec.spanning == commands::Spanning::kByKey &&
          has_whole_pairs(spec, args);
 }
 
 }  // namespace
+
+Steps commit_pipeline(Job& job, Coordinator& coordinator) {
+  const std::vector<const JobCommand*> all = commands_of(job);
+  std::vector<std::string> replies(all.size());
+  Span span = coordinator.pipeline_span(job);
+  for (const JobCommand* command : all) span.need(*command->spec, command->args);
+  const Span::Body body = [&](Attempt& attempt) { return run_commands(attempt, all, replies); };
+  co_await coordinator.scheduler.run(span, body, SpanScheduler::Sharing::kAnySlots);
+  if (!span.ending.is_good() && !span.ending.is_for(Ending::Cause::kUncertain)) co_return;
+  for (size_t i = 0; i < all.size(); ++i) {
+    if (deletes(*all[i])) coordinator.note_deletion(replies[i] != ":0\r\n");
+  }
+  job.worker.stats().router_spans.add(all.size());
+  if (span.ending.is_good()) job.worker.stats().transaction_commits.add(all.size() - 1);
+  for (const std::string& reply : replies) span.ending.is_good() ? job.answer(reply) : job.fail(span.ending.error);
+}
 
 bool may_lead(const Job& job) {
   return can_be_joined(*job.command().spec, job.command().args);
@@ -168,11 +179,13 @@ bool may_follow(const Job& job, const commands::CommandSpec& spec, Words args) {
 
 Steps each_key(Job& job, Coordinator& coordinator) {
   job.end_gathering();
-  if (!job.followers.empty() && job.command().spec->has(commands::kWrite)) {
-    co_await write_together(job, coordinator);
-  } else if (!job.followers.empty()) {
-    co_await read_together(job);
+  const bool writes = job.command().spec->has(commands::kWrite);
+  if (!job.followers.empty()) {
+    const auto is_deletion = [](const JobCommand* command) { return deletes(*command); };
+    if (!writes || (coordinator.expects_absent_keys() && std::ranges::all_of(commands_of(job), is_deletion)))
+      co_await read_together(job);
   }
+  if (writes && job.client != nullptr && !job.followers.empty()) co_await commit_pipeline(job, coordinator);
   while (job.client != nullptr) co_await run_one(job, coordinator);
 }
 

@@ -109,37 +109,74 @@ std::vector<Peeks::Peek> peeks_for(const Span& span, const SpanCommand& c, std::
   return peeks;
 }
 
-// A pop or XREADGROUP with only that one of its keys.
-std::vector<std::string_view> with_one_key(const SpanCommand& c, std::string_view key) {
+// A pop or XREADGROUP with only these of its keys. `count` has their number as text.
+std::vector<std::string_view> with_keys(const SpanCommand& c, Words keys, const std::string& count) {
   const Words before = c.args.first(c.keys.front().index);
   const Words behind = c.args.subspan(before.size() + c.keys.size());
   std::vector<std::string_view> words(before.begin(), before.end());
-  if (c.spec.counts_keys()) words.back() = "1";
-  words.push_back(key);
+  if (c.spec.counts_keys()) words.back() = count;
+  words.append_range(keys);
   // XREADGROUP blocks only if all of its IDs ask for new entries.
-  const Words rest = c.spec.spanning == commands::Spanning::kStreams ? behind.first(1) : behind;
-  words.insert(words.end(), rest.begin(), rest.end());
+  words.append_range(c.spec.spanning == commands::Spanning::kStreams ? behind.first(1) : behind);
   return words;
 }
 
-// A pop changes one key, so it needs no lock.
-bool takes_locks(const Job& job) {
-  return job.command().spec->split_move != nullptr ||
-         (job.command().spec->spanning == commands::Spanning::kStreams && isolates_commands(job.worker));
+Words keys_of(const SpanCommand& c) {
+  return c.args.subspan(c.keys.front().index, c.keys.size());
 }
 
-// As on one server, the key that has woken a pop serves it. Its other keys may be reserved for other clients.
+bool is_pop(const Job& job) {
+  return job.command().spec->spanning == commands::Spanning::kPop;
+}
+
+bool takes_locks(const Job& job) {
+  return job.command().spec->split_move != nullptr || (!is_pop(job) && isolates_commands(job.worker));
+}
+
+// Runs the command with only these of its keys. A pop takes from a later key only while locks keep the earlier ones
+// empty.
+Steps run_with_keys(SpanScheduler& scheduler, const Span& whole, const SpanCommand& command, Words keys) {
+  const std::string count = std::to_string(keys.size());
+  const std::vector<std::string_view> words = with_keys(command, keys, count);
+  const SpanCommand reduced(command.spec, words, command.reply);
+  Span span{.job = whole.job, .shared = whole.shared, .has_fallback = true, .end_turn = whole.end_turn};
+  span.need(command.spec, words);
+  co_await run_once(scheduler, span, reduced, keys.size() > 1);
+}
+
+Steps probe_keys(Attempt& attempt, const SpanCommand& c, std::span<std::string> exists) {
+  attempt.add(c.slot(0), with_keys(c, keys_of(c).first(1), "1"), &c.reply);
+  for (size_t i = 1; i < c.keys.size(); ++i) attempt.add({"EXISTS", c.key(i)}, &exists[i]);
+  co_return;
+}
+
+// A pop from the first key needs no lock, and neither does one that finds all keys empty.
+Steps pop_once(SpanScheduler& scheduler, Span& span, const SpanCommand& command) {
+  do {
+    std::vector<std::string> exists(command.keys.size(), ":0\r\n");
+    const Span::Body probe = [&](Attempt& attempt) { return probe_keys(attempt, command, exists); };
+    co_await span.run_unlocked(probe);
+    const auto found = std::ranges::find_if(exists, [](const std::string& reply) { return reply != ":0\r\n"; });
+    if (!is_null_reply(command.reply) || found == exists.end()) co_return;
+    if (is_error_reply(*found)) co_return void(command.reply = *found);
+    co_await run_with_keys(scheduler, span, command,
+                           keys_of(command).first(1 + static_cast<size_t>(found - exists.begin())));
+  } while (is_null_reply(command.reply) && span.job.client != nullptr);
+}
+
+// The keys behind the one that has woken a pop may be reserved for other clients.
 Steps take_turn(SpanScheduler& scheduler, Span& span, const SpanCommand& command, Peeks::Wait& wait) {
   Job& job = span.job;
   const commands::RoutedClient before = job.routed_for;
   job.routed_for.id = span.caller.client_id;
   span.end_turn = [&wait] { wait.end_turn(); };
-  if (takes_locks(job)) {
+  const Words keys = keys_of(command);
+  const auto reserved = std::ranges::find(keys, *wait.reserved_key());
+  if (takes_locks(job) || reserved == keys.end()) {
     co_await run_once(scheduler, span, command, true);
   } else {
-    const std::vector<std::string_view> words = with_one_key(command, *wait.reserved_key());
-    const SpanCommand reduced(command.spec, words, command.reply);
-    co_await run_once(scheduler, span, reduced, false);
+    const bool is_ordered = is_pop(job) && isolates_commands(job.worker);
+    co_await run_with_keys(scheduler, span, command, Words(is_ordered ? keys.begin() : reserved, reserved + 1));
   }
   std::exchange(span.end_turn, {})();
   job.routed_for = before;
@@ -177,6 +214,8 @@ Steps blocking_across(Job& job, Coordinator& coordinator) {
     job.renew_deadline();
     if (wait && wait->reserved_key()) {
       co_await take_turn(coordinator.scheduler, span, command, *wait);
+    } else if (is_pop(job) && isolates_commands(job.worker)) {
+      co_await pop_once(coordinator.scheduler, span, command);
     } else {
       co_await run_once(coordinator.scheduler, span, command, takes_locks(job));
     }

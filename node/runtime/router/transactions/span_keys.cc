@@ -193,6 +193,8 @@ Steps pop_first(Attempt& attempt, const SpanCommand& c) {
   const size_t begin = c.keys.front().index;
   const auto keys_of = [&](const KeyRun& run) { return c.args.subspan(begin + run.first, run.count); };
   std::vector<KeyRun> runs = key_runs(attempt, c);
+  const auto is_absent = [&attempt](std::string_view key) { return attempt.read_copy({"EXISTS", key}) == ":0\r\n"; };
+  std::erase_if(runs, [&](const KeyRun& run) { return std::ranges::all_of(keys_of(run), is_absent); });
   if (runs.size() > kMostBlindPops) {
     for (KeyRun& run : runs) {
       std::vector<std::string_view> words{"EXISTS"};
@@ -210,6 +212,7 @@ Steps pop_first(Attempt& attempt, const SpanCommand& c) {
     words.insert(words.erase(keys, keys + std::ssize(c.keys)), keys_of(run).begin(), keys_of(run).end());
     if (c.spec.counts_keys()) words[begin - 1] = count;
     attempt.add(c.slot(run.first), words, &c.reply);
+    if (&run == &runs.back()) co_return;
     co_await attempt.flush();
     if (!attempt.is_good() || !is_null_reply(c.reply)) co_return;
   }

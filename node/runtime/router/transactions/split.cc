@@ -10,9 +10,10 @@
 
 namespace guccho::runtime {
 
-Split::Split(Job& job, const JobCommand& command)
+Split::Split(Job& job, const JobCommand& command, bool only_looks)
     : job_(job),
       spec_(*command.spec),
+      only_looks_(only_looks),
       request_bytes_(command.request.size()),
       args_(command.args),
       step_(static_cast<size_t>(spec_.key_step)),
@@ -70,7 +71,7 @@ void Split::answer() {
 void Split::assign(size_t i, Slot slot, std::optional<uint32_t>& part, Grain grain) {
   if (!part) {
     part = static_cast<uint32_t>(calls_.size());
-    calls_.push_back({.message = {.writes = spec_.has(commands::kWrite)},
+    calls_.push_back({.message = {.writes = spec_.has(commands::kWrite) && !only_looks_},
                       .route = Route(slot),
                       .stops_at = grain == Grain::kKey ? Fault::kNone : Fault::kKeysMoving});
     parts_.push_back({grain});
@@ -81,7 +82,7 @@ void Split::assign(size_t i, Slot slot, std::optional<uint32_t>& part, Grain gra
 
 void Split::write_requests(size_t first) {
   first_new_ = first;
-  const std::string_view name = args_[0];
+  const std::string_view name = only_looks_ ? "EXISTS" : args_[0];
   const size_t shared = spec_.shared_arguments();
   for (size_t i = first; i < calls_.size(); ++i) {
     std::string& request = calls_[i].message.request;

@@ -7,8 +7,8 @@ namespace guccho::runtime {
 
 class Split {
  public:
-  // `command` must last until answer().
-  Split(Job& job, const JobCommand& command);
+  // `command` must last until answer(). With `only_looks`, the parts of a DEL or UNLINK ask whether the keys exist.
+  Split(Job& job, const JobCommand& command, bool only_looks = false);
 
   std::span<Call> newest_calls() { return std::span(calls_).subspan(first_new_); }
   // Cuts the parts finer that a node could not take whole, since a slot moves. False: there are none.
@@ -35,6 +35,7 @@ class Split {
 
   Job& job_;
   const commands::CommandSpec& spec_;
+  const bool only_looks_;
   const size_t request_bytes_;
   const std::span<const std::string_view> args_;
   const size_t step_;              // arguments for each key

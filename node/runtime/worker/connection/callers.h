@@ -13,6 +13,11 @@ inline bool sees_one_server(const Connection& c) {
   const RouteTable& routes = c.home().routes();
   return c.router || (routes.is_alone && routes.serves_all && c.home().node().may_be_lone);
 }
+// Its commands take effect in their order, whichever nodes run them. The reader port promises no current data.
+inline bool has_strict_order(const Connection& c) {
+  return c.router && c.port_role != PortRole::kReader &&
+         c.home().config().pipeline_order != config::PipelineOrder::kSlot;
+}
 inline bool takes_any_keys(const Connection& c) {
   return c.of_router || c.intake_run != 0 || sees_one_server(c);
 }

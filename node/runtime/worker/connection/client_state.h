@@ -10,7 +10,6 @@
 #include "node/net/output_limit.h"
 #include "node/replication/replica_hello.h"
 #include "node/runtime/state/bus_outbox.h"
-#include "node/runtime/worker/connection/pipeline_order.h"
 #include "node/runtime/worker/core/wait_state.h"
 
 namespace guccho::runtime {
@@ -65,6 +64,7 @@ struct ClientState : commands::Session {
     bool keeps_read = false;  // an empty request came before it
   };
   Numbering numbering;
+  bool has_broken_chain = false;  // of a router's link: see resp::kFollowsInChain
 
   // Bookkeeping of the router.
   struct Routed {
@@ -75,15 +75,17 @@ struct ClientState : commands::Session {
     std::vector<Written> wrote_at;     // for WAIT
     std::vector<uint16_t> read_slots;  // of its last reads in lanes (Lanes::may_follow_reads)
     uint32_t in_lanes = 0;             // commands
+    uint32_t in_pipeline = 0;          // likewise
     uint32_t reads_to_keep = 0;
+    UnixMillis flushed_at{};     // while commands waited in its pipeline
     bool sends_batches = false;  // it had all its replies when its last commands were dispatched
     bool gathers = false;        // its job may take further commands, and all others wait (Forwarder::may_join)
     bool read_replica = false;   // since it last had nothing outstanding
+    bool keeps_order = false;    // likewise: it has had a command that later ones must not overtake
     bool wrote_here = false;
     bool lost_writes = false;  // the last WAIT found one of those nodes replaced
   };
   Routed routed;
-  CommandsUnderWay under_way;         // since it last had nothing outstanding
   uint32_t window = kMaxOutstanding;  // how many commands may be under way
   // The other end is this worker's own router. It is no client: nobody lists, counts or closes it.
   bool internal = false;

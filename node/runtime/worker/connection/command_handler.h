@@ -6,6 +6,7 @@
 
 #include "node/commands/command.h"
 #include "node/resp/batch.h"
+#include "node/resp/buffer.h"
 #include "node/runtime/worker/core/dispatched.h"
 #include "node/store/keyspace.h"
 
@@ -37,6 +38,10 @@ class CommandHandler {
 
   // The command is complete in the query buffer.
   virtual Dispatched dispatch(Connection& c, std::span<const std::string_view> args, const Ahead::Command& known) = 0;
+  // Runs a command of one slot that the router has kept back, and writes its reply to `out`. The connection was plain
+  // when the command came. False: the command has not run, since it needs more than the fast path.
+  virtual bool run_out_of_turn(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
+                               Slot slot, resp::Buffer& out) = 0;
   // The client has closed its side while its last command may be blocked, here or at another node.
   virtual void end_wait(Connection& c) = 0;
 };

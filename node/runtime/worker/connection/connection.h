@@ -1,7 +1,7 @@
 // A client connection: it decides when its socket is read and written, when its commands run, and when it ends.
 //
-// Commands that run at this node take effect in the order sent, and all replies leave in that order. Commands that the
-// router sends to other nodes may run at the same time, as far as pipeline_order.h allows.
+// Commands that run at this node take effect in the order sent, and all replies leave in that order. The router
+// keeps that order for the commands that it sends to other nodes (router/forwarding/pipelines.h).
 #pragma once
 
 #include <cstdint>
@@ -73,11 +73,6 @@ class Connection final : public EventHandler, public ClientState {
   // The same from the mailbox, whose batch is not read again.
   void take_reply(uint64_t sequence, std::string_view bytes);
   bool has_outstanding() const { return !replies.outstanding().empty(); }
-  // For the command that has just got a place in the reply order.
-  void note_under_way(CommandKind command, std::optional<Slot> slot, bool writes) {
-    if (replies.outstanding().size() == 1) under_way.clear();
-    under_way.add(command, slot, writes);
-  }
   // After a command that ran at this worker: its reply waits for the messages that it has published.
   void note_published() {
     if (const pubsub::Ticket ticket = home_.take_bus_ticket()) bus_tickets.message = ticket;

@@ -126,7 +126,7 @@ bool RequestReader::dispatch_with(std::string_view value, size_t offset) {
                          [&](std::string_view arg) { return arg.data() == query_.data() + offset ? value : arg; });
   room_.note_whole_request();
   processing_ = true;
-  const Dispatched done = c_.uses().handler.dispatch(c_, args, {.spec = commands::resolve(args)});
+  const Dispatched done = dispatch(args, {.spec = commands::resolve(args)}, 0);
   processing_ = false;
   if (done == Dispatched::kLater) return false;
   consume_request(parser_.consumed(), args.size());

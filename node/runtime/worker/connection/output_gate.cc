@@ -12,14 +12,19 @@ namespace guccho::runtime {
 namespace {
 
 constexpr Millis kLongestBatchWait{2};
+// A pipeline in the order of one server takes a round trip for each change of the owner.
+constexpr Millis kLongestOrderedBatchWait{20};
 
 // The replies to one pipeline come from several nodes, and a send for each costs more than the commands do. A client
 // that sends without waiting, or that gets messages, is served at once.
 bool awaits_rest_of_batch(const Connection& c, UnixMillis now) {
-  if (c.routed.in_lanes == 0 || !c.routed.sends_batches || c.tracking || c.subscriptions || c.closing()) return false;
+  if (c.routed.in_lanes + c.routed.in_pipeline == 0 || !c.routed.sends_batches || c.tracking || c.subscriptions ||
+      c.closing())
+    return false;
   const size_t ready = c.replies.ready().size();
+  const Millis waited = std::chrono::abs(now - std::max(c.last_interaction, c.routed.flushed_at));
   return ready != 0 && ready < RequestReader::kReadChunk &&
-         std::chrono::abs(now - c.last_interaction) < kLongestBatchWait;
+         waited < (c.routed.in_pipeline != 0 ? kLongestOrderedBatchWait : kLongestBatchWait);
 }
 
 // The rest of its pipeline runs soon, and a send for each stretch would cost both sides more than the commands do.
@@ -48,6 +53,7 @@ void OutputGate::flush() {
       continue;
     }
     c->in_flush_list = false;
+    if (c->routed.in_pipeline != 0 && c->durability.waiting == 0) c->routed.flushed_at = worker_.now();
     // The limit holds for a large reply even if the socket would take all of it. As in Redis, a small one always
     // leaves.
     if (c->replies.ready().size() > RequestReader::kReadChunk) [[unlikely]]
@@ -63,11 +69,12 @@ void OutputGate::flush() {
     if (counting) uses_.client_limits.count_memory(*c);
   }
   flush_list_.swap(later_);
-  if (waiters_.empty()) return;
-  published_position_.store(first_position_);
+  if (waiters_.empty() && !has_awaited_writes()) return;
+  published_position_.store(std::min(first_position_, awaited_position_));
   wants_news_.store(true);
   if (node_.bus_outbox.confirmed() != confirmed_) return bus_advanced();
-  if ((aof_.version() != aof_version_ || members_.released() != released_) && take_released()) worker_.wake();
+  const bool may_have_news = aof_.version() != aof_version_ || members_.released() != released_ || has_awaited_writes();
+  if (may_have_news && take_released()) worker_.wake();
 }
 
 // The end of the stream leaves in the packet of the last reply. So a client that looks at its connection before the
@@ -182,6 +189,33 @@ persistence::ReplyGate::Verdict OutputGate::judge(const Connection::Durability& 
   // A member has left since the write was taken, and min-replicas-to-write does not allow an OK without it.
   const bool too_few = d.waiting_wrote && members_.is_active() && node_.lacks_replicas(worker_.config());
   return too_few ? Verdict::kUncertain : Verdict::kSend;
+}
+
+persistence::ReplyGate::Verdict OutputGate::judge_writes(const Connection& c, uint64_t since) const {
+  if (members_.losses() != losses_ || node_.fence.is_up()) return persistence::ReplyGate::Verdict::kWait;
+  return judge({.position = std::min(c.written_until, node_.log.head()),
+                .waiting_wrote = true,
+                .waiting_shows_data = true,
+                .waiting_since = since});
+}
+
+bool OutputGate::has_unsafe_writes(const Connection& c) const {
+  // A write whose reply has passed the gate is safe.
+  if ((!aof_.is_active() && !members_.is_active()) || !(c.durability.wrote || c.durability.waiting != 0)) return false;
+  return c.wrote || judge_writes(c, worker_.clock().command_start) != persistence::ReplyGate::Verdict::kSend;
+}
+
+bool OutputGate::awaits_own_writes(Connection& c, uint64_t since) {
+  using Verdict = persistence::ReplyGate::Verdict;
+  if (!has_unsafe_writes(c)) return false;
+  if (c.wrote) {
+    worker_.append_finished_units();
+    c.note_logged(node_.log.head(), node_.term());
+  }
+  const Verdict verdict = judge_writes(c, since);
+  if (verdict == Verdict::kUncertain) c.close_soon();
+  if (verdict == Verdict::kWait) awaited_position_ = std::min(awaited_position_, c.written_until);
+  return verdict != Verdict::kSend;
 }
 
 // The control thread stops waiting for a silent peer. The limit here is for a control thread that waits for its disk.

@@ -40,6 +40,15 @@ class OutputGate {
   // The worker ends: all output leaves that the sockets take.
   void flush_for_exit();
 
+  // Whether a failover could still lose a write that the connection has made at this node.
+  bool has_unsafe_writes(const Connection& c) const;
+  // The same, at the end of a turn and before flush(). After true, the worker wakes when the answer may have changed.
+  // The connection is closed if its writes may be lost, or if they have waited for too long since `since`.
+  bool awaits_own_writes(Connection& c, uint64_t since);
+  // Whether the worker's last turn has had such an answer.
+  bool has_awaited_writes() const { return awaited_position_ != INT64_MAX; }
+  void forget_awaited_writes() { awaited_position_ = INT64_MAX; }
+
   // Whether the fence was up at the last look.
   bool was_fenced() const { return fenced_; }
   void note_fenced() { fenced_ = true; }
@@ -72,6 +81,7 @@ class OutputGate {
   bool waits_for_bus(Connection& c) const;
   void add_waiter(const Connection& c);
   persistence::ReplyGate::Verdict judge(const Connection::Durability& d) const;
+  persistence::ReplyGate::Verdict judge_writes(const Connection& c, uint64_t since) const;
 
   WorkerState& worker_;
   NodeState& node_ = worker_.node();
@@ -95,6 +105,7 @@ class OutputGate {
   std::atomic<bool> wants_news_{false};
   // No waiting reply can leave before both the AOF and the members have reached this position.
   int64_t first_position_ = INT64_MAX;
+  int64_t awaited_position_ = INT64_MAX;  // likewise for awaits_own_writes()
   std::atomic<int64_t> published_position_{INT64_MAX};
 };
 

@@ -33,6 +33,7 @@ class Replies {
   bool fill(uint64_t sequence, std::string_view bytes, ReplyOrder::Source source) {
     return order_.fill(sequence, bytes, ready_, source);
   }
+  void revoke(uint64_t sequence) { order_.revoke(sequence); }
   const ReplyOrder& outstanding() const { return order_; }
 
   // Around a command that runs while replies are off: one that turns them on is answered, and one that (un)subscribes.

@@ -58,6 +58,16 @@ bool ReplyOrder::fill(uint64_t place, std::string_view reply, resp::Buffer& out,
   return false;
 }
 
+void ReplyOrder::revoke(uint64_t place) {
+  if (place < first_ || place - first_ >= count_) return;
+  Place& p = at(place);
+  filled_bytes_ -= p.text ? p.text->size() : p.size;
+  early_bytes_ -= std::exchange(p.size, 0);
+  if (early_bytes_ == 0) early_.clear();
+  p.text.reset();
+  p.done = false;
+}
+
 // The reply of the first place is in `out`. Appends the replies that may follow it.
 void ReplyOrder::leave(resp::Buffer& out) {
   for (;;) {

@@ -37,6 +37,8 @@ class ReplyOrder {
   // The reply for a place. Places that are not reserved (any more), and those that have theirs, are passed over. True
   // when something could leave: it was appended to `out`, with what waited behind it.
   bool fill(uint64_t place, std::string_view reply, resp::Buffer& out, Source source = Source::kKept);
+  // Forgets a reply that still waits behind an earlier place. Its place gets another one later.
+  void revoke(uint64_t place);
   // Gives memory back that only many places or early replies needed.
   void shrink();
 

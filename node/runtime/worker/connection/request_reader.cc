@@ -4,6 +4,7 @@
 #include "node/base/growth.h"
 #include "node/runtime/worker/connection/connection_table.h"
 #include "node/runtime/worker/connection/maintenance.h"
+#include "node/runtime/worker/connection/marked_requests.h"
 #include "node/runtime/worker/connection/read_ahead.h"
 
 namespace guccho::runtime {
@@ -52,7 +53,16 @@ void RequestReader::read_long_requests(bool has_waited) {
   if (query_.size() <= kBigArgument) exchange();
 }
 
+Dispatched RequestReader::dispatch(std::span<const std::string_view> args, const Ahead::Command& known,
+                                   resp::Marks marks) {
+  marks |= marks_;
+  if (marks == 0) [[likely]]
+    return c_.uses().handler.dispatch(c_, args, known);
+  return dispatch_marked(c_, marks, args, known);
+}
+
 void RequestReader::consume_request(size_t bytes, size_t arguments) {
+  marks_ = arguments == 0 ? resp::marks_at(query_.view()) : 0;
   query_.consume(bytes);
   c_.numbering.keeps_read = arguments == 0;
   c_.numbering.next += arguments != 0 ? 1 : 0;
@@ -141,7 +151,6 @@ bool RequestReader::may_dispatch(size_t reply_limit) {
 
 void RequestReader::dispatch_all(Ahead& ahead) {
   Connection& c = c_;
-  CommandHandler& handler = c.uses().handler;
   resp::ParserLimits limits = this->limits();
   for (const size_t limit = reply_limit(); may_dispatch(limit);) {
     limits.authenticated = c.authenticated;
@@ -154,7 +163,7 @@ void RequestReader::dispatch_all(Ahead& ahead) {
       const size_t i = ahead.next++;
       const size_t bytes = ahead.commands.bytes(i);
       const size_t arguments = ahead.commands.args(i).size();
-      if (handler.dispatch(c, ahead.commands.args(i), ahead.known[i]) == Dispatched::kLater) break;
+      if (dispatch(ahead.commands.args(i), ahead.known[i], ahead.commands.marks(i)) == Dispatched::kLater) break;
       consume_request(bytes, arguments);
       if (c.authenticated != limits.authenticated) ahead.commands.clear();
       continue;
@@ -177,12 +186,13 @@ void RequestReader::dispatch_all(Ahead& ahead) {
     }
     if (skips) {
       ++c.numbering.next;
+      c.has_broken_chain |= std::exchange(marks_, 0) != 0;
       continue;
     }
     room_.note_whole_request();
     const size_t consumed = parser_.consumed();
     const auto args = parser_.args();
-    if (!args.empty() && handler.dispatch(c, args, {.spec = commands::resolve(args)}) == Dispatched::kLater) break;
+    if (!args.empty() && dispatch(args, {.spec = commands::resolve(args)}, 0) == Dispatched::kLater) break;
     consume_request(consumed, args.size());
   }
 }

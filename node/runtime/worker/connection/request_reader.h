@@ -72,6 +72,8 @@ class RequestReader {
   size_t reply_limit() const;
   // Holds the connection if its replies exceed the limit.
   bool may_dispatch(size_t reply_limit);
+  // `marks` are those that were parsed together with the request.
+  Dispatched dispatch(std::span<const std::string_view> args, const Ahead::Command& known, resp::Marks marks);
   void consume_request(size_t bytes, size_t arguments);
   // False: nothing came, or the connection has ended.
   bool read_once(char* into, size_t most);
@@ -86,6 +88,7 @@ class RequestReader {
   resp::Buffer query_;
   resp::CommandParser parser_;
   Ahead* ahead_ = nullptr;  // what look_ahead() found, until the next look at the buffer
+  resp::Marks marks_ = 0;   // of the next request, if they were parsed without it
   bool processing_ = false;
   bool is_in_nested_turn_ = false;  // the commands that run now
   uint8_t short_requests_ = 0;      // since the last long one

@@ -26,8 +26,6 @@ struct Target {
   bool spans_primaries = false;  // ... only since they lie on several primaries
   bool runs_alone = false;       // among the commands of its connection
   Refusal refusal;
-
-  std::optional<Slot> only_slot() const { return reach == commands::Reach::kSlot ? slot : std::nullopt; }
 };
 
 // It may need any keys, so it runs alone among the commands of its connection.

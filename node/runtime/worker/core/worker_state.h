@@ -32,6 +32,7 @@ struct RunningCommand {
   Tentative* tentative = nullptr;  // takes the effects of its writes
   bool is_handed_back = false;     // its trial was undone, and it has no reply: the caller gives it to the router
   bool must_repeat = false;        // likewise, but the caller dispatches it again, and it then takes all partitions
+  bool counts_lookups = true;      // see resp::kCountsNothing
   bool may_await_frees = false;    // it is its client's own command, and not a part of a transaction or script
   bool awaits_frees = false;       // see EffectSink::reply_after_frees()
 };

@@ -240,31 +240,18 @@ struct Intake : Check {
 // Fills in the plan: here, or by the router.
 struct Way : Check {
   static constexpr bool kAlwaysRuns = true;
-  // A router has ordered its clients' commands already, and a transfer's target serves nobody yet.
-  bool would_overtake(const Connection& c, CommandKind kind, std::optional<Slot> slot) const {
-    return c.has_outstanding() && c.under_way.precede(worker_.config().pipeline_order, kind, slot) && is_ordered(c);
-  }
-  static bool is_ordered(const Connection& c) { return sees_one_server(c) && !c.of_router && !c.is_trusted(); }
-  bool may_publish(const Dispatch& d) const {
-    if (!commands::is_script_call(d.spec)) return false;
-    // A script can take the name of a command from its arguments, so its text is only a hint.
-    if (worker_.config().pipeline_order == config::PipelineOrder::kStrict) return true;
-    const auto habits = uses_.script_inspector.habits_of({}, d.spec, d.args);
-    return habits && habits->may_publish();
-  }
-  bool would_publish_early(const Connection& c, const Dispatch& d) const {
-    return c.under_way.precede_publisher(worker_.config().pipeline_order, d.plan.target.only_slot()) && is_ordered(c) &&
-           may_publish(d);
-  }
-  // The messages of another node could overtake those that this node has published for the connection.
+  // Other clients could see the command's effect before a message that this node has published for the connection. The
+  // messages of this node keep their order by themselves, and a script's writes precede its own messages anyway.
   bool waits_for_own_messages(const Connection& c, const Dispatch& d) const {
-    return c.bus_tickets.message != 0 && !d.queueing && (d.runs_queue || may_publish(d)) &&
-           uses_.node_checks.waits_for_receipts(c.bus_tickets.message);
+    if (c.bus_tickets.message == 0 || d.queueing) return false;
+    const bool may_publish = d.runs_queue || commands::is_script_call(d.spec);
+    const bool follows = may_publish ? d.plan.forward : d.spec.has(commands::kWrite) && has_strict_order(c);
+    return follows && uses_.node_checks.waits_for_receipts(c.bus_tickets.message);
   }
-  bool applies(const Connection& c, const CommandSpec& spec, Slot slot) const {
-    if (would_overtake(c, {&spec}, slot)) return true;
-    return c.router ? worker_.config().router_read_from != config::ReadFrom::kPrimary || c.readonly || c.routed.gathers
-                    : !worker_.routes().served.contains(slot);
+  bool applies(const Connection& c, const CommandSpec& /*spec*/, Slot slot) const {
+    if (!c.router) return !worker_.routes().served.contains(slot);
+    return worker_.config().router_read_from != config::ReadFrom::kPrimary || c.readonly || c.routed.gathers ||
+           c.bus_tickets.message != 0;
   }
   Admitted run(Connection& c, Dispatch& d) const {
     const CommandSpec& spec = d.spec;
@@ -289,11 +276,7 @@ struct Way : Check {
       caller.in_exec = d.queueing;
       target = uses_.locator.find_target(caller, spec, d.args, d.first_slot);
     }
-    if (c.has_outstanding() && !d.queueing &&
-        (is_script_without_keys(spec, d.args) || would_overtake(c, CommandKind::of(spec, d.args), target.only_slot()) ||
-         would_publish_early(c, d))) {
-      return wait_for_outstanding();
-    }
+    if (c.has_outstanding() && !d.queueing && is_script_without_keys(spec, d.args)) return wait_for_outstanding();
 
     if (c.router && is_closed_to(c, spec)) return Admitted::kPassed;
     if (spec.search != commands::SearchAction::kNone) {
@@ -308,7 +291,7 @@ struct Way : Check {
       d.plan.forward = true;
       target.spans_primaries |= c.transaction.watch_broken != nullptr;  // a span checks a watch at this node
     }
-    if (d.plan.forward && waits_for_own_messages(c, d)) {
+    if (waits_for_own_messages(c, d)) {
       uses_.waiting.pause_client(c, false);
       return Admitted::kWaits;
     }
@@ -513,6 +496,8 @@ struct List {
 
 using All = List<Login, Rights, Flags, Port, WriteLine, Pause, HeldSlots, LongScript, OlderMembers, Intake, Way,
                  Partitions, OwnState, KindAndSection, Locks>;
+// Those of All that may apply to a command which has passed them before.
+using Changing = List<WriteLine, Pause, LongScript, OlderMembers, Intake, OwnState, Locks>;
 
 }  // namespace checks
 }  // namespace
@@ -522,6 +507,11 @@ using All = List<Login, Rights, Flags, Port, WriteLine, Pause, HeldSlots, LongSc
   if (!known.key || spec == nullptr || !spec->plain || !commands::arity_fits(*spec, argc) || !c.is_plain())
     return false;
   return !checks::All::any_applies({worker_, node_, uses_}, c, *spec, known.key->slot);
+}
+
+bool Admission::is_still_plain(const Connection& c, const commands::CommandSpec& spec, Slot slot) const {
+  return worker_.routes().served.contains(slot) &&
+         !checks::Changing::any_applies({worker_, node_, uses_}, c, spec, slot);
 }
 
 Admitted Admission::admit(Connection& c, Dispatch& d) const {

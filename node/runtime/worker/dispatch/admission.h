@@ -43,6 +43,8 @@ class Admission {
 
   // True for nearly every command: no check applies to it, so it runs or is forwarded at once.
   bool is_plain(const Connection& c, const Ahead::Command& known, size_t argc) const;
+  // The same for a command of one slot that was admitted before, and has waited in the router since.
+  bool is_still_plain(const Connection& c, const commands::CommandSpec& spec, Slot slot) const;
   // Whether the command exists, and its arguments fit its record.
   static Admitted check_form(Connection& c, const commands::CommandSpec* spec, std::span<const std::string_view> args);
   // After check_form(): runs the checks, which also fill in `d`.

@@ -41,13 +41,31 @@ void Dispatcher::note_use_of_data(Connection& c) {
   worker_.log_batch().add(Database(), kProbe);
 }
 
+[[gnu::always_inline]] inline commands::Caller Dispatcher::begin_plain(Connection& c, const CommandSpec& spec) {
+  note_use_of_data(c);
+  if (has_effect(spec.flags)) c.wrote = c.durability.wrote = true;
+  return {.client_id = c.id,
+          .resp = c.resp,
+          .readonly = c.readonly,
+          .router = c.router,
+          .of_router = c.of_router,
+          .tls = c.tls,
+          .ipv6 = c.ipv6,
+          .listener = c.listener,
+          .worker = worker_.index(),
+          .db = c.db,
+          .any_keys = takes_any_keys(c),
+          .kept_session = c.numbering.session,
+          .kept_number = number_to_keep(c, spec.flags)};
+}
+
 Dispatched Dispatcher::dispatch_plain(Connection& c, std::span<const std::string_view> args,
                                       const Ahead::Command& known_before) {
   const CommandSpec& spec = *known_before.spec;
   const Slot slot = known_before.key->slot;
   auto way = Forwarder::Way::kHere;
   if (c.router) {
-    if (c.routed.in_lanes != 0 || !worker_.routes().served.contains(slot))
+    if (c.has_outstanding() || !worker_.routes().served.contains(slot))
       way = uses_.router->take_plain(c, spec, args, slot);
     if (way == Forwarder::Way::kLater) {
       c.hold(Hold::kDrain);
@@ -61,29 +79,25 @@ Dispatched Dispatcher::dispatch_plain(Connection& c, std::span<const std::string
   if (c.router) worker_.stats().router_commands.add();
   c.last_command = &spec;
   ++c.commands;
-  if (way == Forwarder::Way::kAway) {
-    c.note_under_way({&spec}, slot, has_effect(spec.flags));
-    return Dispatched::kTaken;
-  }
-  const commands::Caller caller{.client_id = c.id,
-                                .resp = c.resp,
-                                .readonly = c.readonly,
-                                .router = c.router,
-                                .of_router = c.of_router,
-                                .tls = c.tls,
-                                .ipv6 = c.ipv6,
-                                .listener = c.listener,
-                                .worker = worker_.index(),
-                                .db = c.db,
-                                .any_keys = takes_any_keys(c),
-                                .kept_session = c.numbering.session,
-                                .kept_number = number_to_keep(c, spec.flags)};
-  note_use_of_data(c);
-  if (has_effect(spec.flags)) c.wrote = c.durability.wrote = true;
-  const Dispatched done = run_here(c, spec, args, slot, caller);
+  if (way == Forwarder::Way::kAway) return Dispatched::kTaken;
+  const Dispatched done = run_here(c, spec, args, slot, begin_plain(c, spec));
   uses_.unit_end.finish();
   worker_.held().end_command();
   return done;
+}
+
+bool Dispatcher::run_out_of_turn(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
+                                 resp::Buffer& out) {
+  if (node_.channels.has_monitors() ||
+      !uses_.partitions.take(PartitionSet::of(worker_.partition_index(slot)), PartitionGate::length_of(spec))) {
+    return false;
+  }
+  uint64_t missing_room = 0;
+  const bool has_run = uses_.admission.is_still_plain(c, spec, slot) &&
+                       uses_.executor.execute(spec, args, slot, begin_plain(c, spec), &c, out, &missing_room);
+  uses_.unit_end.finish();
+  worker_.held().end_command();
+  return has_run;
 }
 
 Dispatched Dispatcher::dispatch(Connection& c, std::span<const std::string_view> args,
@@ -165,7 +179,6 @@ Dispatched Dispatcher::run_dispatched(Connection& c, const Dispatch& d) {
     uses_.executor.feed_monitors(uses_.executor.monitored_name(c), c.db, d.args, spec);
   }
 
-  const uint64_t place = c.replies.outstanding().next();
   Dispatched done = Dispatched::kTaken;
   if (d.queueing) {
     uses_.transactions.queue_command(c, d);
@@ -188,8 +201,6 @@ Dispatched Dispatcher::run_dispatched(Connection& c, const Dispatch& d) {
     done = Dispatched::kLater;
   }
   c.note_published();
-  if (c.replies.outstanding().next() != place)
-    c.note_under_way(CommandKind::of(spec, d.args), target.only_slot(), has_effect(d.flags));
   if (target.runs_alone && c.has_outstanding() && c.held() == Hold::kNone) c.hold(Hold::kDrain);
   // As after a forwarded write, the invalidations precede the reply to the next command.
   if (c.router && c.tracking && c.tracking->broadcast) uses_.unit_end.send_broadcasts();

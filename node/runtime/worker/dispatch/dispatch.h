@@ -50,6 +50,8 @@ class Dispatcher final : public CommandHandler {
   Dispatcher(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
   Dispatched dispatch(Connection& c, std::span<const std::string_view> args, const Ahead::Command& known) override;
+  bool run_out_of_turn(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
+                       Slot slot, resp::Buffer& out) override;
   void end_wait(Connection& c) override;
 
  private:
@@ -58,6 +60,8 @@ class Dispatcher final : public CommandHandler {
   Dispatched dispatch_once(Connection& c, std::span<const std::string_view> args, const Ahead::Command& known);
 
   void note_use_of_data(Connection& c);
+  // Notes what the command's reply must wait for, and returns its caller.
+  commands::Caller begin_plain(Connection& c, const commands::CommandSpec& spec);
   Dispatched run_dispatched(Connection& c, const Dispatch& d);
   Dispatched run_here(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
                       Slot slot, const commands::Caller& caller);

@@ -1,6 +1,7 @@
 // The effects of handlers: on the replication log, and on clients that watch, wait, subscribe or cache.
 #include <array>
 
+#include "node/base/clock.h"
 #include "node/commands/log_notes.h"
 #include "node/locks/writes.h"
 #include "node/migration/outflow.h"
@@ -36,7 +37,16 @@ void Executor::replicate(std::span<const std::string_view> args) {
   worker_.log_batch().add(worker_.running().db, args);
 }
 
+// A node that serves all slots or none tells no ages. A change of its slots counts as a write to all of them.
+void Executor::note_write(std::optional<Slot> slot) {
+  has_noted_write_ = true;
+  if (worker_.routes().serves_all || !worker_.routes().is_primary) return;
+  locks::CommitTimes& times = node_.locks.commit_times;
+  slot ? times.note_write(*slot, monotonic_now()) : times.note_new_slots(monotonic_now());
+}
+
 void Executor::key_changed(Slot slot, std::string_view key, uint32_t event_class, std::string_view event) {
+  note_write(slot);
   Partition& owner = worker_.partition_of(slot);
   if (Tentative* held = worker_.running().tentative) [[unlikely]] {
     held->wakes_clients |= !owner.blocked.empty() && owner.blocked.next(key, 0);
@@ -110,7 +120,8 @@ void Executor::announce_drop(Database db, std::span<const std::string> keys) {
 }
 
 void Executor::key_missed(Slot, std::string_view key) {
-  if ((worker_.config().notify_keyspace_events & config::kNotifyKeyMiss) != 0) [[unlikely]]
+  if ((worker_.config().notify_keyspace_events & config::kNotifyKeyMiss) != 0 && worker_.running().counts_lookups)
+      [[unlikely]]
     uses_.pubsub.notify_key_event(config::kNotifyKeyMiss, "keymiss", key);
 }
 
@@ -122,10 +133,12 @@ bool Executor::keeps_expired() const {
 }
 
 void Executor::replacing_databases(Database a, Database b) {
+  note_write(std::nullopt);
   node_.workers.databases_change(a, b);
 }
 
 void Executor::removing_all_keys() {
+  note_write(std::nullopt);
   node_.workers.all_keys_go();
   // Else a restart would bring the keys back.
   if (!worker_.config().save.empty() && !node_.loading()) node_.host.begin_save();
@@ -173,11 +186,11 @@ void Executor::reply_stored(commands::Context& context, std::string_view bytes) 
 }
 
 void Executor::count_hit() {
-  worker_.stats().keyspace_hits.add();
+  if (worker_.running().counts_lookups) worker_.stats().keyspace_hits.add();
 }
 
 void Executor::count_miss() {
-  worker_.stats().keyspace_misses.add();
+  if (worker_.running().counts_lookups) worker_.stats().keyspace_misses.add();
 }
 
 void Executor::count_expired() {

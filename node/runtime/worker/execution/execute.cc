@@ -88,6 +88,7 @@ bool Executor::execute(const CommandSpec& spec, std::span<const std::string_view
   commands::Context context(args, spec, writer, data, slot, worker_.now(), worker_.config(), caller, session, commands_,
                             *this, worker_.routes().is_primary);
   const uint64_t outer = std::exchange(worker_.running().client, caller.origin());
+  has_noted_write_ = false;
   try {
     RunningHandler running(spec, caller, out, has_data ? &data : nullptr);
     if (caller.in_exec && must_not_grow(spec, caller)) [[unlikely]] {
@@ -122,6 +123,9 @@ bool Executor::execute(const CommandSpec& spec, std::span<const std::string_view
     worker_.clock().command_start = nanos_now();
     return false;
   }
+  // Some writes announce no key, as those to a stream's groups.
+  if (context.dirty() && !has_noted_write_ && spec.has(commands::kWrite)) [[unlikely]]
+    note_write(has_data && caller.reach == commands::Reach::kSlot ? std::optional(slot) : std::nullopt);
   if (context.dirty() && !context.rewritten()) replicate(args);
   if (caller.kept_number != 0 && !caller.in_exec)
     keep_outcome(caller, context.deferred() ? std::nullopt : std::optional(out.view().substr(mark)));

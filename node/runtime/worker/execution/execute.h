@@ -103,6 +103,8 @@ class Executor final : public commands::EffectSink {
   void count_expired_fields(size_t fields) override;
 
  private:
+  // For reads that ask several owners at once (locks/commit_times.h). Nullopt: any slot may have changed.
+  void note_write(std::optional<Slot> slot);
   void tell_move(std::span<const std::string_view> args);
   void count_slot_usage(const commands::CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
                         uint64_t nanos, size_t reply_bytes, size_t log_mark);
@@ -116,7 +118,8 @@ class Executor final : public commands::EffectSink {
   hotkeys::Tracker& hot_keys_ = node_.hot_keys.tracker(worker_.index());
   BlockHandler* blocking_ = nullptr;
   ScriptHandler* scripts_ = nullptr;
-  bool blocked_now_ = false;  // the handler that runs has called block()
+  bool blocked_now_ = false;      // the handler that runs has called block()
+  bool has_noted_write_ = false;  // since the last handler began
   // After reply_stored(): the output of this connection has a gap for these bytes, before its last line end.
   Connection* gap_in_ = nullptr;
   std::string_view gap_bytes_;

@@ -183,7 +183,6 @@ constexpr CommandSpec kStreamRecords[] = {
         .flags = kWrite | kFast,
         .categories = kCatStream,
         .keys = kUpdateKey,
-        .traits = kAcknowledges,
         .since = "5.0.0",
         .group = "stream",
         .summary = "Acknowledges entries, so that they are no longer pending in a consumer group.",
