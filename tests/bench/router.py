@@ -14,6 +14,7 @@ sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
 from bench.lib.load import benchmark, load
 from bench.lib.multi import Multi
+from bench.lib.order import compare_orders
 from bench.lib.sidekiq import sidekiq
 from bench.lib.transactions import ROWS, Transactions
 from integration.lib import resp
@@ -171,6 +172,15 @@ def spans(options):
         print(f"span_p99         {second - first:+.2f} ms (at most +1)  {second:.2f} against {first:.2f} ms")
 
 
+def order(options):
+    for acknowledge, suffix in (("primary", ""), ("replica", "_safe")):
+        cluster = routed_cluster(3, 1, io_threads=1, cluster_node_timeout=30000, acknowledge=acknowledge)
+        try:
+            compare_orders(cluster.start().form().servers, options.rounds, options.scale, suffix)
+        finally:
+            cluster.remove()
+
+
 def memory(_):
     with servers_of(1, 1) as (primary, replica), contextlib.ExitStack() as stack:
         def connect(count):
@@ -196,7 +206,7 @@ def over_primaries(options, rows):
 
 
 def main():
-    parts = {part.__name__: part for part in (get, mget, scan, multi, spans, sidekiq, memory)}
+    parts = {part.__name__: part for part in (get, mget, scan, multi, spans, order, sidekiq, memory)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rows", nargs="+", choices=[*parts, "transactions", *ROWS], default=[*parts, "transactions"],
                         help="`transactions` stands for all the rows after it")
