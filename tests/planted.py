@@ -54,6 +54,17 @@ def build(tree, folder, target, jobs, what="the copy does not build"):
     run(["ninja", "-C", tree / folder, f"-j{jobs}", target], what, env=environment)
 
 
+def copy_and_build_node(tree, jobs):
+    copy(tree, ["cmake", "node", "proto"])
+    for name in ("CMakePresets.json", "version.txt"):
+        (tree / name).write_bytes((ROOT / name).read_bytes())
+    left_out = ("add_subdirectory(operator", "add_subdirectory(tests", "include(GucchoPackage")
+    kept = [line for line in (ROOT / "CMakeLists.txt").read_text().splitlines() if not line.strip().startswith(left_out)]
+    (tree / "CMakeLists.txt").write_text("\n".join(kept) + "\n")
+    configure(tree, "--preset", "release", SMALL_GROUPS)
+    build(tree, "build/release", "guccho-node", jobs)
+
+
 def _apply(tree, patch, *options):
     run(["patch", "-p1", "--no-backup-if-mismatch", "-i", patch, *options], "the patch no longer applies", cwd=tree)
 

@@ -163,6 +163,7 @@ TIERS = [
         Command(name="the mutants of the door", needs=[PACKAGES], command=[sys.executable, "tests/sim/whole/mutants.py"]),
         Command(name="the comparison's mutants", needs=[PACKAGES],
                 command=[sys.executable, "tests/compat/differential/mutants.py"]),
+        Command(name="the mutants of pipelines", needs=[PACKAGES], command=[sys.executable, "tests/system/pipeline_mutants.py"]),
     ]),
     Tier("suites", When.NIGHTLY, [Command(name="client suites", needs=[PACKAGES], command=dev("suites"))]),
     Tier("fuzz", When.NIGHTLY, [Command(name="each fuzz target", needs=[PACKAGES], command=dev("fuzz all 180"))]),

@@ -19,20 +19,11 @@ import time
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 import planted  # noqa: E402
 
-COPIED = ["cmake", "node", "proto"]
-LEFT_OUT = ("add_subdirectory(operator", "add_subdirectory(tests", "include(GucchoPackage")  # of CMakeLists.txt
 RUN_SECONDS = 600  # limit for one mutant's commands on a busy machine
 
 
 def prepare(tree, jobs):
-    planted.copy(tree, COPIED)
-    for name in ("CMakePresets.json", "version.txt"):
-        (tree / name).write_bytes((planted.ROOT / name).read_bytes())
-    lines = (planted.ROOT / "CMakeLists.txt").read_text().splitlines()
-    kept = [line for line in lines if not line.strip().startswith(LEFT_OUT)]
-    (tree / "CMakeLists.txt").write_text("\n".join(kept) + "\n")
-    planted.configure(tree, "--preset", "release", planted.SMALL_GROUPS)
-    planted.build(tree, "build/release", "guccho-node", jobs)
+    planted.copy_and_build_node(tree, jobs)
     # Without a bug nothing may be found, or the mutants prove nothing.
     clean = play(tree, 20000)
     if clean.returncode != 0:
