@@ -133,7 +133,6 @@ struct Config {
   Millis search_timeout{10'000};
   int32_t search_default_dialect = 1;
   int32_t search_max_results = 1'000'000;
-  uint64_t search_max_document_text = uint64_t{1} << 20;
   uint16_t router_reader_port = 0;
   uint16_t router_sentinel_port = 0;
   std::string sentinel_names = "mymaster";

@@ -256,8 +256,7 @@ constexpr Directive kDirectives[] = {
                                             "the dialect of a query without DIALECT"),
     number<&Config::search_max_results>("search-max-results", kPlain, 1, INT32_MAX,
                                         "FT.SEARCH fails if it finds more hits up to the end of its page"),
-    memory<&Config::search_max_document_text>("search-max-document-text", kPlain, 1 << 10, 16 << 20,
-                                              "an index takes so much of a document's texts and tags"),
+    unused("search-max-document-text", Kind::kMemory, "1048576", "an index takes each document whole"),
     unused("enable-module-command", Kind::kEnum, "no", "there are no modules", "no, yes, local", kImmutable),
     unused("locale-collate", Kind::kString, "", "SORT compares by LC_COLLATE of the environment"),
 

@@ -5,9 +5,8 @@
 
 #include <cmath>
 
-#include "node/indexer/growth.h"
-#include "node/indexer/text_limit.h"
 #include "node/search/schema/arguments.h"
+#include "node/search/schema/limits.h"
 #include "node/search/text/tokenizer.h"
 #include "node/search/vectors/elements.h"
 #include "node/types/json/document.h"
@@ -46,29 +45,40 @@ Status Extractor::read(store::Keyspace& keyspace, const store::KeyRef& key, stor
   vectors_.clear();
   next_field_expiry_.reset();
   bytes_ = key.bytes.size();
+  is_beyond_limits_ = false;
   document_.key = key.bytes;
   document_.slot = key.slot;
   document_.expires_at = entry.expiry().value_or(UnixMillis::max());
   document_.score = definition_.score;
-  if (definition_.key_type == search::KeyType::kJson) return read_json(json::root_of(entry));
-  store::HashValue hash(keyspace, key, &entry);
-  hash.hide_expired(now);
-  return read_hash(hash);
-}
-
-bool Extractor::limit_text(size_t max_bytes) {
-  const size_t cut = bytes_ > max_bytes ? cut_texts(definition_, document_, max_bytes) : 0;
-  bytes_ -= cut;
-  return cut != 0;
-}
-
-size_t Extractor::estimate_growth() const {
-  size_t bytes = indexer::estimate_growth(definition_, document_);
-  for (const auto& [field, value] : vectors_) {
-    const search::VectorOptions& options = definition_.fields[field].vector;
-    bytes += growth_of_vector(options) + search::vector_bytes(options);
+  Status status;
+  if (definition_.key_type == search::KeyType::kJson) {
+    status = read_json(json::root_of(entry));
+  } else {
+    store::HashValue hash(keyspace, key, &entry);
+    hash.hide_expired(now);
+    status = read_hash(hash);
   }
-  return bytes;
+  return status ? check_size() : status;
+}
+
+Status Extractor::check_size() {
+  size_t text_bytes = 0;
+  size_t values = vectors_.size();
+  for (size_t i = 0; i < document_.fields.size(); ++i) {
+    values += size_of(document_.fields[i]);
+    if (definition_.fields[i].type == FieldType::kVector) continue;
+    for (const std::string_view text : document_.fields[i].texts) text_bytes += text.size();
+  }
+  if (text_bytes > search::kMostDocumentText)
+    return refuse_size(fmt::format("Document has more than {} bytes of text", search::kMostDocumentText));
+  if (values > search::kMostDocumentValues)
+    return refuse_size(fmt::format("Document has more than {} values", search::kMostDocumentValues));
+  return {};
+}
+
+Status Extractor::refuse_size(std::string reason) {
+  is_beyond_limits_ = true;
+  return fail(std::move(reason));
 }
 
 void Extractor::free_buffers() {
@@ -122,11 +132,12 @@ Status Extractor::read_json(json::Value root) {
   for (size_t i = 0; i < definition_.fields.size(); ++i) {
     const search::Field& field = definition_.fields[i];
     const auto matches = paths_.find(root, field.identifier);
-    if (!matches) return std::unexpected(matches.error());
+    if (!matches) return refuse_size(matches.error().text);
     for (const json::Value match : *matches) {
       if (!add_match(i, match)) return unsuitable(field);
       if (size_of(document_.fields[i]) > kMaxValues)
-        return fail(fmt::format("The field `{}` has more than {} values", search::excerpt(field.name), kMaxValues));
+        return refuse_size(
+            fmt::format("The field `{}` has more than {} values", search::excerpt(field.name), kMaxValues));
     }
   }
   if (definition_.score_field.empty()) return {};

@@ -16,10 +16,8 @@ class Extractor {
   bool takes(const store::Entry& entry) const;
   // One value of the wrong type keeps the whole document out, as in Redis.
   Status read(store::Keyspace& keyspace, const store::KeyRef& key, store::Entry& entry, UnixMillis now);
-  // A worker indexes a document in one piece, so this bounds its pause. Returns whether texts or tags were cut.
-  bool limit_text(size_t max_bytes);
-  // The memory that indexing the document takes, with that of convert_vectors().
-  size_t estimate_growth() const;
+  // Whether read() has failed for the document's size, and not for a value.
+  bool is_beyond_limits() const { return is_beyond_limits_; }
   // Adds the vectors of a JSON document.
   Status convert_vectors();
 
@@ -34,6 +32,8 @@ class Extractor {
   Status read_hash(const store::HashValue& hash);
   std::optional<std::string_view> hash_field(const store::HashValue& hash, std::string_view name);
   Status read_json(json::Value root);
+  Status check_size();
+  Status refuse_size(std::string reason);
   // These return false for a value of the wrong type.
   bool add_match(size_t field, json::Value value);
   bool add_scalar(search::FieldType type, json::Value value, search::FieldValues& out);
@@ -45,6 +45,7 @@ class Extractor {
   std::forward_list<std::string> converted_;             // values that the keyspace holds in another form
   std::vector<std::pair<size_t, json::Value>> vectors_;  // with their fields, before convert_vectors()
   size_t bytes_ = 0;
+  bool is_beyond_limits_ = false;
   std::optional<UnixMillis> next_field_expiry_;
 };
 

@@ -1,12 +1,18 @@
 // Estimates the memory that indexing a document takes, before any of it is allocated.
 #pragma once
 
+#include "node/search/index/stepwise.h"
 #include "node/search/schema/document.h"
 
 namespace guccho::indexer {
 
-// It takes each distinct word of the document for a new term.
-size_t estimate_growth(const search::Definition& definition, const search::Document& document);
-size_t growth_of_vector(const search::VectorOptions& options);
+struct Growth {
+  uint64_t bytes = 0;
+  uint64_t words = 0;  // with the tags
+};
+
+// It takes each distinct word or tag of the document for a new term.
+search::Stepwise estimate_growth(const search::Definition& definition, const search::Document& document,
+                                 search::Pace& pace, Growth& growth);
 
 }  // namespace guccho::indexer

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "node/indexer/answers.h"
+
 namespace guccho::indexer {
 
 using search::Progress;
@@ -12,7 +14,7 @@ void IndexSet::adopt(const search::Catalog& catalog, store::Keyspace& keyspace) 
   const bool has_other_keys = std::exchange(keyspace_, &keyspace) != &keyspace;
   std::erase_if(indexes_, [&](const auto& named) {
     const bool is_dropped = has_other_keys || !definitions.contains(named.first);
-    if (is_dropped) retired_.push_back(named.second.index);
+    if (is_dropped) retire(named.second.index);
     return is_dropped;
   });
   by_prefix_ = {};
@@ -25,7 +27,6 @@ void IndexSet::adopt(const search::Catalog& catalog, store::Keyspace& keyspace) 
     by_prefix_.add(definition->prefixes, &held);
   }
   if (indexes_.empty()) notes_.clear();
-  large_.keep_only([&](const store::KeyRef& key) { return !has_other_keys && covers(key.bytes); });
   list_work();
 }
 
@@ -34,11 +35,16 @@ IndexSet::IndexPtr IndexSet::find(std::string_view name) const {
   return found != indexes_.end() ? found->second.index : nullptr;
 }
 
+void IndexSet::retire(const IndexPtr& index) {
+  large_.forget(*index);
+  retired_.push_back(index);
+}
+
 // The caller must list the work again.
 void IndexSet::replace(Held& held, search::DefinitionPtr definition) {
   if (held.index) {
     held.claimed_bytes = std::max<uint64_t>(held.claimed_bytes, held.index->bytes());
-    retired_.push_back(held.index);
+    retire(held.index);
   }
   held.index = std::make_shared<LiveIndex>(std::move(definition), *keyspace_, scan_);
 }
@@ -81,7 +87,8 @@ void IndexSet::follow_unnamed_changes() {
   const bool is_empty = std::exchange(was_flushed_, false) && keyspace_->keys() == 0;
   for (auto& [name, held] : indexes_) {
     if (is_empty) {
-      if (held.index->index().size() != 0 || held.index->lacks_memory()) replace(held, held.index->definition());
+      if (held.index->index().size() != 0 || held.index->lacks_memory() || is_changing(*held.index))
+        replace(held, held.index->definition());
       held = {held.index};
     } else if (held.index->index().size() != 0) {
       held.index->begin_sweep();
@@ -92,19 +99,14 @@ void IndexSet::follow_unnamed_changes() {
     notes_.clear();
     noted_bytes_ = 0;
   }
-  large_.keep_only([this](const store::KeyRef& key) { return keyspace_->find(key) != nullptr; });
+  large_.follow_flush();
   list_work();
 }
 
-size_t IndexSet::update(Held& held, const store::KeyRef& key, const Turn& turn) {
-  const size_t cost = held.index->update(key, turn, large_);
+size_t IndexSet::update(Held& held, const store::KeyRef& key, const Turn& turn, LargeDocuments::Source source) {
+  const size_t cost = large_.update(*held.index, key, turn.now, source);
   list_if_linking(held);
   return cost;
-}
-
-void IndexSet::update_all(const store::KeyRef& key, const Turn& turn) {
-  if (!large_.empty()) large_.forget(key.bytes);
-  by_prefix_.for_each_owner(key.bytes, [&](Held* held) { update(*held, key, turn); });
 }
 
 // The writes are acknowledged already, so they may use the room up to the ceiling. Notes that wait there count towards
@@ -119,7 +121,7 @@ Progress IndexSet::apply_notes(const Turn& turn, const std::function<bool()>& ha
       continue;
     }
     if (turn.room.is_full() && keyspace_->find(key) != nullptr) return Progress::kBlocked;
-    update_all(key, turn);
+    by_prefix_.for_each_owner(key.bytes, [&](Held* held) { update(*held, key, turn, LargeDocuments::Source::kWrite); });
     note = notes_.erase(note);
     may_go_on = notes_.size() > kMostWaitingNotes || has_time();
   }
@@ -127,11 +129,11 @@ Progress IndexSet::apply_notes(const Turn& turn, const std::function<bool()>& ha
   return note == notes_.end() ? Progress::kDone : Progress::kMore;
 }
 
-Grant IndexSet::readiness(const LiveIndex& index, uint64_t note) const {
-  if (index.lacks_memory()) return Grant::kRefuse;
+Result<bool> IndexSet::is_ready(LiveIndex& index, uint64_t note) const {
+  if (index.lacks_memory()) return fail(std::string(kNoRoomForIndex));
   const auto is_awaited = [&](const auto& noted) { return noted.second.number <= note && index.covers(noted.first); };
-  if (index.is_building() || std::ranges::any_of(notes_, is_awaited)) return Grant::kWait;
-  return large_.state_of(*index.definition());
+  if (index.is_building() || std::ranges::any_of(notes_, is_awaited)) return false;
+  return large_.is_complete(index);
 }
 
 std::vector<search::DocumentId> IndexSet::noted_documents(LiveIndex& index) const {

@@ -7,7 +7,7 @@
 #include <unordered_map>
 
 #include "node/indexer/index_state.h"
-#include "node/indexer/live_index.h"
+#include "node/indexer/large_documents.h"
 #include "node/indexer/prefix_tree.h"
 #include "node/search/catalog/catalog.h"
 #include "node/store/name_hash.h"
@@ -36,7 +36,7 @@ class IndexSet {
   bool empty() const { return indexes_.empty(); }
   bool has_work(UnixMillis now) const {
     return !notes_.empty() || was_flushed_ || !retired_.empty() || !building_.empty() || !linking_.empty() ||
-           (!large_.empty() && large_.is_due(now));
+           large_.has_work(now);
   }
 
   // ---- notes ----
@@ -52,14 +52,18 @@ class IndexSet {
   search::Progress apply_notes(const Turn& turn, const std::function<bool()>& has_time);
   // Notes are numbered in ascending order.
   uint64_t last_note() const { return last_note_; }
-  // Whether a query may run that must see the writes up to this note. kRefuse: the index lacks memory.
-  Grant readiness(const LiveIndex& index, uint64_t note) const;
+  // Whether a query may run that must see the writes up to this note. An error is the query's reply.
+  Result<bool> is_ready(LiveIndex& index, uint64_t note) const;
+  // The index is in the middle of a large document.
+  bool is_changing(const LiveIndex& index) const { return large_.is_changing(index); }
   // In ascending order.
   std::vector<search::DocumentId> noted_documents(LiveIndex& index) const;
 
   // ---- index_work.cc ----
   // Frees, builds, or links vectors.
   search::Progress work(size_t budget, const Turn& turn);
+  search::Progress work_on_large_documents(const Turn& turn, const std::function<bool()>& has_time);
+  bool has_large_backlog() const { return large_.is_behind(); }
   // Frees the largest index, unless one is being freed.
   void give_up_largest(UnixMillis now);
   void retry_lost(UnixMillis now);
@@ -96,8 +100,8 @@ class IndexSet {
   void list_work();
   void list_if_linking(Held& held);
   void follow_unnamed_changes();
-  size_t update(Held& held, const store::KeyRef& key, const Turn& turn);
-  void update_all(const store::KeyRef& key, const Turn& turn);
+  size_t update(Held& held, const store::KeyRef& key, const Turn& turn, LargeDocuments::Source source);
+  void retire(const IndexPtr& index);
 
   // ---- index_work.cc ----
   search::Progress build(size_t budget, const Turn& turn);

@@ -15,19 +15,29 @@ Progress IndexSet::work(size_t budget, const Turn& turn) {
     if (retired_.back().use_count() == 1 && !retired_.back()->free_step(budget)) retired_.pop_back();
     return Progress::kMore;
   }
-  if (!large_.empty()) large_.retry(turn, [&](const store::KeyRef& key) { update_all(key, turn); });
   if (!building_.empty() && build(budget, turn) == Progress::kMore) return Progress::kMore;
-  if (linking_.empty()) return building_.empty() && !large_.is_due(turn.now) ? Progress::kDone : Progress::kBlocked;
+  if (linking_.empty()) return building_.empty() ? Progress::kDone : Progress::kBlocked;
   link(budget);
   return Progress::kMore;
+}
+
+// It takes at least one step, so that a stream of small documents does not starve a large one.
+Progress IndexSet::work_on_large_documents(const Turn& turn, const std::function<bool()>& has_time) {
+  const auto held_of = [this](const LiveIndex& index) -> Held& { return indexes_.at(index.definition()->name); };
+  LargeDocuments::Step step;
+  do {
+    step = large_.step(turn);
+    if (step.changed != nullptr) list_if_linking(held_of(*step.changed));
+    if (step.failed != nullptr) give_up(held_of(*step.failed), turn.now);
+  } while (step.progress == Progress::kMore && has_time());
+  return step.progress;
 }
 
 Progress IndexSet::build(size_t budget, const Turn& turn) {
   bool is_blocked = false;
   for (Held* held : building_) {
-    if (budget != 0 && held->index->is_sweeping()) is_blocked |= !held->index->sweep_step(budget, turn);
-    // A sweep leaves vectors to unlink.
-    list_if_linking(*held);
+    const auto remove = [&](const store::KeyRef& key) { return update(*held, key, turn, LargeDocuments::Source::kBuild); };
+    if (budget != 0 && held->index->is_sweeping()) is_blocked |= !held->index->sweep_step(budget, turn, remove);
   }
   is_blocked |= budget != 0 && scan(budget, turn) == Progress::kBlocked;
   std::erase_if(building_, [](Held* held) {
@@ -60,7 +70,7 @@ Progress IndexSet::scan(size_t budget, const Turn& turn) {
     by_prefix_.for_each_owner(key.bytes, [&](Held* held) {
       if (!held->index->is_scanning()) return;
       scanned_bytes_ -= static_cast<int64_t>(held->index->bytes());
-      cost += update(*held, key, turn);
+      cost += update(*held, key, turn, LargeDocuments::Source::kBuild);
       scanned_bytes_ += static_cast<int64_t>(held->index->bytes());
     });
     return cost;

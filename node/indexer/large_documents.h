@@ -1,4 +1,5 @@
-// The documents that wait for the memory to be indexed. Their indexes stay, and answer no query meanwhile.
+// The documents that a worker indexes or removes in steps, one after another. An index answers no query while it has
+// such a document here.
 #pragma once
 
 #include <functional>
@@ -6,45 +7,70 @@
 #include <optional>
 #include <string>
 
-#include "node/indexer/turn.h"
-#include "node/search/schema/definition.h"
-#include "node/store/key.h"
+#include "node/indexer/live_index.h"
 
 namespace guccho::indexer {
 
 class LargeDocuments {
  public:
-  // A document that was refused asks again after this time.
+  // A document that was refused its memory asks again after this time.
   static constexpr Millis kRetryPause{1000};
 
-  // False: the document waits here. Only one document at a time asks for room, so they keep their order.
-  bool reserve(const store::KeyRef& key, uint64_t bytes, const Turn& turn);
-  // The key has changed, so it may need less now.
-  void forget(std::string_view key);
-  // Keys or indexes have gone. Forgets each document for which `stays` returns false.
-  void keep_only(const std::function<bool(const store::KeyRef&)>& stays);
+  enum class Source : bool { kWrite, kBuild };
+  // Reads the key again for this index, now or in later steps. Returns the cost.
+  size_t update(LiveIndex& index, const store::KeyRef& key, UnixMillis now, Source source);
+  // The index is about to be freed.
+  void forget(LiveIndex& index);
+  // Keys have gone without a note of their names.
+  void follow_flush();
 
-  bool is_due(UnixMillis now) const;
-  // Calls `index` for the next document that has room now.
-  void retry(const Turn& turn, const std::function<void(const store::KeyRef&)>& index);
+  struct Step {
+    search::Progress progress = search::Progress::kDone;
+    LiveIndex* changed = nullptr;  // it has taken a document in
+    LiveIndex* failed = nullptr;   // its memory has run out in the middle of a document, so it must be given up
+  };
+  Step step(const Turn& turn);
+  bool has_work(UnixMillis now) const;
+  // Large documents are written faster than they are indexed.
+  bool is_behind() const { return is_behind_; }
 
-  // Returns kGo if the index lacks no document, and kRefuse if one of its documents was refused.
-  Grant state_of(const search::Definition& definition) const;
-  // Returns nullopt if no document was refused.
+  bool is_changing(const LiveIndex& index) const { return running_ && running_->name.first == &index; }
+  // Returns false while a query must wait. An error is the query's reply.
+  Result<bool> is_complete(LiveIndex& index) const;
+  // Returns nullopt if no document was refused its memory.
   std::optional<std::string_view> refused_key() const;
-  bool empty() const { return waiting_.empty(); }
 
  private:
-  struct Document {
-    Slot slot;
-    uint64_t bytes = 0;
-    bool was_refused = false;
+  using Name = std::pair<LiveIndex*, std::string>;
+  // The value is the memory that a document needs to begin.
+  using Queue = std::map<Name, uint64_t>;
+
+  struct Running {
+    Running(Name its_name, UnixMillis now);
+
+    const Name name;
+    LiveIndex::Outcome outcome;
+    search::Stepwise work;
+    std::ranges::iterator_t<search::Stepwise> next;
   };
 
-  std::map<std::string, Document, std::less<>> waiting_;
-  std::string next_;  // a round of attempts goes on with this key or the one after it
-  std::optional<UnixMillis> round_ended_at_;
-  uint64_t granted_ = 0;  // to the document that retry() is indexing
+  bool is_retry_due(UnixMillis now) const;
+  Step begin(const Turn& turn);
+  Step go_on(const Turn& turn);
+  Step end_step();
+  void refuse(Name name, uint64_t bytes, UnixMillis now);
+
+  // A name is in at most one of these three. Written documents go first, since writers may be waiting for them.
+  Queue written_;
+  Queue found_;                                // by builds, or due for another attempt
+  std::map<Name, std::string> beyond_limits_;  // with the reason
+  // A document stays here during another attempt.
+  Queue refused_;
+  UnixMillis refused_at_{};
+  std::optional<Running> running_;
+  bool runs_write_ = false;
+  bool has_late_write_ = false;  // a written document has outlasted a step
+  bool is_behind_ = false;
 };
 
 }  // namespace guccho::indexer

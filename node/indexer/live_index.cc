@@ -5,14 +5,18 @@
 
 #include <algorithm>
 
+#include "node/indexer/document_copy.h"
+#include "node/indexer/growth.h"
 #include "node/search/schema/arguments.h"
+#include "node/search/schema/limits.h"
 
 namespace guccho::indexer {
 namespace {
 
 constexpr size_t kPutCost = 1000;
-// Smaller documents fit into the margin below the memory limit.
+// A smaller document takes about 10 ms at most, and fits into the margin below the memory limit.
 constexpr size_t kLargeDocumentBytes = size_t{64} << 10;
+constexpr size_t kLargeRecordBytes = 2 * kLargeDocumentBytes;
 // A worker may have a thousand indexes, so each keeps only the buffers of a small document.
 constexpr size_t kMostKeptBytes = size_t{4} << 10;
 
@@ -38,42 +42,80 @@ search::IndexFigures LiveIndex::figures() const {
           .last_error_key = last_error_key_};
 }
 
-size_t LiveIndex::update(const store::KeyRef& key, const Turn& turn, LargeDocuments& large) {
-  if (lacks_memory_) return 0;
+std::optional<Status> LiveIndex::read(const store::KeyRef& key, UnixMillis now) {
   store::Entry* entry = keyspace_.find(key);
-  if (entry == nullptr || !extractor_.takes(*entry)) {
-    remove(key.bytes);
-    return kLookupCost;
-  }
-  Status indexed = extractor_.read(keyspace_, key, *entry, turn.now);
-  const bool is_cut = indexed && extractor_.limit_text(turn.max_text_bytes);
-  const size_t bytes = extractor_.bytes();
-  if (indexed && bytes >= kLargeDocumentBytes && !large.reserve(key, extractor_.estimate_growth(), turn)) {
-    extractor_.free_buffers();
-    return kPutCost + bytes;
-  }
-  set_field_expiry(key.bytes, std::nullopt);
-  if (indexed) indexed = extractor_.convert_vectors();
-  if (indexed) indexed = index_.put(extractor_.document());
-  if (indexed) {
-    set_field_expiry(key.bytes, extractor_.next_field_expiry());
-  } else {
-    index_.remove(key.bytes);
-  }
-  if (!indexed || is_cut) {
-    ++failures_;
-    last_error_ = indexed ? fmt::format("Only {} bytes of the texts and tags are indexed; see search-max-document-text",
-                                        turn.max_text_bytes)
-                          : indexed.error().text;
-    last_error_key_ = search::excerpt(key.bytes);
-  }
-  if (bytes >= kMostKeptBytes || !indexed) extractor_.free_buffers();
-  return kPutCost + 4 * bytes;
+  if (entry == nullptr || !extractor_.takes(*entry)) return std::nullopt;
+  return extractor_.read(keyspace_, key, *entry, now);
 }
 
-void LiveIndex::remove(std::string_view key) {
-  set_field_expiry(key, std::nullopt);
-  index_.remove(key);
+void LiveIndex::count_failure(std::string_view key, const Error& error) {
+  ++failures_;
+  last_error_ = error.text;
+  last_error_key_ = search::excerpt(key);
+}
+
+LiveIndex::Outcome LiveIndex::update(const store::KeyRef& key, UnixMillis now, bool is_in_steps) {
+  if (lacks_memory_) return {};
+  std::optional<Status> indexed = read(key, now);
+  const size_t bytes = indexed ? extractor_.bytes() : 0;
+  const size_t old_bytes = index_.bytes_of(key.bytes);
+  Outcome outcome{.cost = indexed || old_bytes != 0 ? kPutCost : kLookupCost};
+  if (indexed && extractor_.is_beyond_limits()) {
+    outcome.kind = Outcome::Kind::kBeyondLimits;
+  } else if (bytes >= kLargeDocumentBytes || old_bytes >= kLargeRecordBytes || is_in_steps) {
+    outcome.kind = Outcome::Kind::kLarge;
+    outcome.bytes = 2 * bytes;
+  } else {
+    outcome.cost += 4 * bytes;
+    set_field_expiry(key.bytes, std::nullopt);
+    if (indexed && *indexed) indexed = extractor_.convert_vectors();
+    if (indexed && *indexed) indexed = index_.put(extractor_.document());
+    if (indexed && *indexed) {
+      set_field_expiry(key.bytes, extractor_.next_field_expiry());
+    } else if (old_bytes != 0) {
+      index_.remove(key.bytes);
+    }
+  }
+  const bool has_failed = indexed && !*indexed;
+  if (has_failed && outcome.kind != Outcome::Kind::kLarge) count_failure(key.bytes, indexed->error());
+  if (bytes >= kMostKeptBytes || has_failed) extractor_.free_buffers();
+  return outcome;
+}
+
+search::Stepwise LiveIndex::update_in_steps(store::KeyRef key, UnixMillis now, Outcome& outcome) {
+  std::optional<Status> indexed = read(key, now);
+  bool is_beyond_limits = indexed && extractor_.is_beyond_limits();
+  if (indexed && *indexed) indexed = extractor_.convert_vectors();
+  std::optional<DocumentCopy> copy;
+  if (indexed && *indexed) copy.emplace(extractor_.document(), memory_);
+  const std::optional<UnixMillis> field_expiry = extractor_.next_field_expiry();
+  extractor_.free_buffers();
+
+  search::Pace pace(memory_);
+  Growth growth;
+  outcome.bytes = 0;
+  if (copy) co_yield std::ranges::elements_of(estimate_growth(*definition_, copy->document(), pace, growth));
+  if (growth.words > search::kMostDocumentWords) {
+    indexed = fail(fmt::format("Document has more than {} words and tags", search::kMostDocumentWords));
+    is_beyond_limits = true;
+  }
+  if (is_beyond_limits) {
+    outcome.kind = Outcome::Kind::kBeyondLimits;
+    co_return count_failure(key.bytes, indexed->error());
+  }
+  outcome.bytes = growth.bytes;
+  co_yield {};
+
+  outcome.has_changed_index = true;
+  set_field_expiry(key.bytes, std::nullopt);
+  const uint64_t expected = bytes() + growth.bytes;
+  for (const search::Pause pause :
+       copy ? index_.put(copy->document(), pace, *indexed) : index_.remove(key.bytes, pace)) {
+    outcome.bytes = std::min(growth.bytes, expected - std::min<uint64_t>(expected, bytes()));
+    co_yield pause;
+  }
+  if (indexed && *indexed) set_field_expiry(key.bytes, field_expiry);
+  if (indexed && !*indexed) count_failure(key.bytes, indexed->error());
 }
 
 void LiveIndex::set_field_expiry(std::string_view key, std::optional<UnixMillis> expiry) {
@@ -92,7 +134,7 @@ std::optional<std::string> LiveIndex::take_outdated(UnixMillis now) {
   return index_.key_of(id).transform([](const auto& key) { return std::string(key.second); });
 }
 
-bool LiveIndex::sweep_step(size_t& budget, const Turn& turn) {
+bool LiveIndex::sweep_step(size_t& budget, const Turn& turn, const KeyScan::Visit& remove) {
   for (search::DocumentId id = next_id_.value_or(0); id < index_.id_limit(); next_id_ = ++id) {
     if (budget == 0) return true;
     store::spend(budget, kLookupCost);
@@ -100,8 +142,8 @@ bool LiveIndex::sweep_step(size_t& budget, const Turn& turn) {
     if (!key) continue;
     if (turn.tentative.contains(key->first)) return false;
     if (keyspace_.find({key->first, key->second}) != nullptr) continue;
-    remove(std::string(key->second));
-    store::spend(budget, kPutCost);
+    const std::string name(key->second);
+    store::spend(budget, remove({key->first, name}));
   }
   next_id_.reset();
   return true;

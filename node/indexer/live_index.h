@@ -6,8 +6,8 @@
 
 #include "node/indexer/extractor.h"
 #include "node/indexer/key_scan.h"
-#include "node/indexer/large_documents.h"
 #include "node/indexer/slab_resource.h"
+#include "node/indexer/turn.h"
 #include "node/search/index/index.h"
 #include "node/search/request/request.h"
 #include "node/search/schema/info.h"
@@ -16,6 +16,19 @@ namespace guccho::indexer {
 
 class LiveIndex {
  public:
+  // What update() has made of a key.
+  struct Outcome {
+    enum class Kind : uint8_t {
+      kDone,
+      kLarge,         // the index is unchanged, and needs update_in_steps()
+      kBeyondLimits,  // the index cannot take the document, so it must answer no query
+    };
+    Kind kind = Kind::kDone;
+    size_t cost = 0;
+    uint64_t bytes = 0;  // the memory that the next step may take
+    bool has_changed_index = false;
+  };
+
   // The cost of looking at one key, in units of 10 ns.
   static constexpr size_t kLookupCost = 20;
 
@@ -30,8 +43,12 @@ class LiveIndex {
   bool covers(std::string_view key) const { return definition_->covers(key); }
   void count_query() { ++queries_; }
 
-  // Reads the key again, or leaves it to `large`. Returns the cost.
-  size_t update(const store::KeyRef& key, const Turn& turn, LargeDocuments& large);
+  // Reads the key again. `is_in_steps`: update_in_steps() is at work on an older version of it.
+  Outcome update(const store::KeyRef& key, UnixMillis now, bool is_in_steps);
+  // Only its first step reads the key. No query may run until the last step.
+  search::Stepwise update_in_steps(store::KeyRef key, UnixMillis now, Outcome& outcome);
+  // Why the last document was kept out.
+  const std::string& last_error() const { return last_error_; }
   // Returns a key of which an indexed field has expired, or nullopt.
   std::optional<std::string> take_outdated(UnixMillis now);
 
@@ -40,8 +57,8 @@ class LiveIndex {
   // Keys have gone without a note of their names.
   void begin_sweep() { next_id_ = 0; }
   bool is_sweeping() const { return next_id_.has_value(); }
-  // Returns false if it has stopped at a tentative slot.
-  bool sweep_step(size_t& budget, const Turn& turn);
+  // Calls `remove` for those keys. Returns false if it has stopped at a tentative slot.
+  bool sweep_step(size_t& budget, const Turn& turn, const KeyScan::Visit& remove);
   // Keys have changed without a note.
   void begin_scan() { scan_end_ = scan_.end_of_round(); }
   bool is_scanning() const { return scan_.place() < scan_end_; }
@@ -55,7 +72,9 @@ class LiveIndex {
   bool free_step(size_t budget);
 
  private:
-  void remove(std::string_view key);
+  // Returns nullopt if the index takes no such key.
+  std::optional<Status> read(const store::KeyRef& key, UnixMillis now);
+  void count_failure(std::string_view key, const Error& error);
   void set_field_expiry(std::string_view key, std::optional<UnixMillis> expiry);
 
   const search::DefinitionPtr definition_;

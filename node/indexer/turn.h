@@ -23,7 +23,6 @@ struct Turn {
   UnixMillis now{};
   const SlotSet& tentative;  // these slots may hold writes that are still to be undone, so nobody reads their keys
   IndexRoom& room;
-  size_t max_text_bytes = 0;  // of one document
 };
 
 }  // namespace guccho::indexer

@@ -131,13 +131,6 @@ class OrdinaryInput(TextCase):
         self.assertEqual(self.found("*", "LIMIT", 1, 2), "bn de")
         self.assertIn("search-max-results", str(self.node.ask("FT.SEARCH", "i", "*", "LIMIT", 2, 2)))
 
-    def test_a_long_text_loses_only_its_end(self):
-        self.indexed()
-        self.node.call("CONFIG", "SET", "search-max-document-text", "2kb")
-        self.node.call("HSET", "long", "t", "front " + "middle " * 400 + "back", "g", "kept", "n", 1)
-        self.expect({"front": "long", "@g:{kept}": "long", "@n:[1 1]": "long", "back": "", "mid|midd|middl": "long", "mid": ""})
-        self.assertIn("search-max-document-text", str(self.node.call("FT.INFO", "i")))
-
     def test_json_with_many_vectors_and_a_path_without_its_dot(self):
         self.node = self.server(cluster=False)
         self.node.call(

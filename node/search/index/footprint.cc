@@ -91,7 +91,9 @@ uint32_t FootprintMeter::first_document_bytes() const {
 size_t FootprintMeter::measure(const Document& document, Slot slot,
                                const std::function<void(const SharedPart&)>& take_part) {
   indexing::Contents& contents = scratch_->contents;
-  const Result<indexing::Record*> built = indexing::build_record(contents, document, nullptr);
+  Result<indexing::Record*> built;
+  Pace pace;
+  run_to_end(indexing::build_record(contents, document, nullptr, pace, built));
   if (!built) return 0;
   indexing::Record& record = **built;
   size_t bytes = SlabAllocator::footprint(record.bytes()) + kNameEntryBytes;

@@ -18,37 +18,56 @@ const Definition& Index::definition() const {
 }
 
 Status Index::put(const Document& document) {
+  Pace pace;
+  Status status;
+  run_to_end(put(document, pace, status));
+  return status;
+}
+
+void Index::remove(std::string_view key) {
+  Pace pace;
+  run_to_end(remove(key, pace));
+}
+
+Stepwise Index::put(const Document& document, Pace& pace, Status& status) {
   const std::optional<DocumentId> known = find(document.key);
   indexing::Record* old = known ? contents_->records[*known] : nullptr;
-  const auto record = indexing::build_record(*contents_, document, old);
+  Result<indexing::Record*> record;
+  co_yield std::ranges::elements_of(indexing::build_record(*contents_, document, old, pace, record));
   if (!record) {
-    remove(document.key);
-    return fail(record.error().text);
+    status = std::unexpected(record.error());
+    co_yield std::ranges::elements_of(remove(document.key, pace));
+    co_return;
   }
 
+  // Each record has an owner at each pause.
+  const auto destroy = [this](indexing::Record* replaced) { replaced->destroy(contents_->memory); };
+  const std::unique_ptr<indexing::Record, decltype(destroy)> replaced(old, destroy);
+  if (known) contents_->records.replace(*known, *record);
   const DocumentId id = known ? *known : contents_->records.add(*record);
-  indexing::reindex(*contents_, id, old, *record);
+  co_yield std::ranges::elements_of(indexing::reindex(*contents_, id, old, *record, pace));
+  if (pace.pauses()) contents_->dictionary.unpin_all();
   for (size_t field = 0; field < document.fields.size(); ++field) {
     if (contents_->vectors[field]) contents_->vectors[field]->set(id, document.fields[field].texts);
   }
   contents_->watchers.note(known ? &indexing::Changes::replaced : &indexing::Changes::created, id);
-  if (old != nullptr) {
-    contents_->records.replace(id, *record);
-    old->destroy(contents_->memory);
-  }
-  return {};
 }
 
-void Index::remove(std::string_view key) {
+Stepwise Index::remove(std::string_view key, Pace& pace) {
   const std::optional<DocumentId> id = find(key);
-  if (!id) return;
+  if (!id) co_return;
   indexing::Record* record = contents_->records[*id];
-  indexing::reindex(*contents_, *id, record, nullptr);
+  co_yield std::ranges::elements_of(indexing::reindex(*contents_, *id, record, nullptr, pace));
   for (const auto& field : contents_->vectors) {
     if (field) field->remove(*id);
   }
   contents_->records.remove(*id);
   record->destroy(contents_->memory);
+}
+
+size_t Index::bytes_of(std::string_view key) const {
+  const std::optional<DocumentId> id = find(key);
+  return id ? contents_->records[*id]->bytes() : 0;
 }
 
 std::optional<DocumentId> Index::find(std::string_view key) const {

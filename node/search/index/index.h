@@ -5,6 +5,7 @@
 #include <memory_resource>
 
 #include "node/search/index/match.h"
+#include "node/search/index/stepwise.h"
 
 namespace guccho::search {
 
@@ -19,9 +20,16 @@ class Index {
 
   const Definition& definition() const;
 
-  // Inserts the document, or replaces it under its ID. An invalid value removes the document.
+  // Inserts the document, or replaces it under its ID. An invalid value removes the document. The caller has
+  // checked the document against schema/limits.h.
   Status put(const Document& document);
   void remove(std::string_view key);
+  // The same in steps, for one document at a time. Until the last step, other documents may change, but no query may
+  // run. If the work is dropped before, the index can only be freed.
+  Stepwise put(const Document& document, Pace& pace, Status& status);
+  Stepwise remove(std::string_view key, Pace& pace);
+  // The size of the key's record, which the cost of its removal follows. 0: the index lacks the key.
+  size_t bytes_of(std::string_view key) const;
 
   std::optional<DocumentId> find(std::string_view key) const;
   size_t size() const;

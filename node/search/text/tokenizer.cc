@@ -82,15 +82,12 @@ std::string_view without_outer_space(std::string_view text) {
   return text.substr(first, text.find_last_not_of(kSpace) + 1 - first);
 }
 
-std::vector<std::string_view> split_tags(std::string_view text, std::optional<char> separator) {
-  if (!separator) return {text};
-  std::vector<std::string_view> tags;
-  while (true) {
-    const size_t end = text.find(*separator);
-    tags.push_back(without_outer_space(text.substr(0, end)));
-    if (end == std::string_view::npos) return tags;
-    text.remove_prefix(end + 1);
-  }
+std::optional<std::string_view> TagSplitter::next() {
+  const std::optional<std::string_view> text = std::exchange(rest_, std::nullopt);
+  if (!text || !separator_) return text;
+  const size_t end = text->find(*separator_);
+  if (end != std::string_view::npos) rest_ = text->substr(end + 1);
+  return without_outer_space(text->substr(0, end));
 }
 
 }  // namespace guccho::search

@@ -5,7 +5,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "node/search/text/character_class.h"
 #include "node/search/text/normalize.h"
@@ -62,7 +61,18 @@ class Tokenizer {
 };
 
 // The tags are not folded, and may be empty. With a separator, they lose the white space around them.
-std::vector<std::string_view> split_tags(std::string_view text, std::optional<char> separator);
+class TagSplitter {
+ public:
+  TagSplitter(std::string_view text, std::optional<char> separator) : rest_(text), separator_(separator) {}
+
+  // Returns nullopt at the end.
+  std::optional<std::string_view> next();
+
+ private:
+  std::optional<std::string_view> rest_;
+  std::optional<char> separator_;
+};
+
 std::string_view without_outer_space(std::string_view text);
 
 }  // namespace guccho::search

@@ -2,7 +2,6 @@
 #include "operator/transfer/keys/index_counter.h"
 
 #include "node/commands/command.h"
-#include "node/indexer/text_limit.h"
 #include "node/rdb/dump.h"
 #include "node/rdb/load.h"
 #include "node/types/json/image.h"
@@ -47,7 +46,6 @@ void IndexCounter::count_and_erase(Slot slot, std::string_view key) {
   by_prefix_.for_each_owner(key, [&](Index* index) {
     // At this time no field has expired.
     if (!index->extractor.takes(*entry) || !index->extractor.read(scratch_, stored, *entry, UnixMillis())) return;
-    index->extractor.limit_text(indexer::kDefaultTextLimit);
     if (!index->extractor.convert_vectors()) return;
     const size_t bytes = index->meter.measure(index->extractor.document(), slot, [&](const search::SharedPart& part) {
       for (IndexFootprint* footprint : footprints_) footprint->add_shared_part(index->name_hash, slot, part);

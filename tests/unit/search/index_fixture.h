@@ -20,6 +20,13 @@ inline std::string vector_of(float element) {
   return {reinterpret_cast<const char*>(&element), sizeof element};
 }
 
+inline std::vector<std::string_view> words_of(std::string_view text) {
+  std::vector<std::string_view> words;
+  for (TagSplitter splitter(text, ' '); const std::optional<std::string_view> word = splitter.next();)
+    words.push_back(*word);
+  return words;
+}
+
 class CountedMemory : public std::pmr::memory_resource {
  public:
   ~CountedMemory() override { EXPECT_EQ(bytes, 0U); }
@@ -54,10 +61,9 @@ struct Found : MatchSink {
 
 struct TestIndex {
   explicit TestIndex(const std::string& schema)
-      : index(std::make_shared<Definition>(parse_definition(split_tags("test SCHEMA " + schema, ' ')).value()),
-              &memory) {}
+      : index(std::make_shared<Definition>(parse_definition(words_of("test SCHEMA " + schema)).value()), &memory) {}
 
-  Status try_put(const std::string& key, const Values& values, UnixMillis expires_at = UnixMillis::max()) {
+  Document document_of(const std::string& key, const Values& values, UnixMillis expires_at = UnixMillis::max()) const {
     Document document{.key = key, .slot = key_slot(key), .expires_at = expires_at};
     document.fields.resize(index.definition().fields.size());
     for (const auto& [name, texts] : values) {
@@ -68,7 +74,10 @@ struct TestIndex {
         document.fields[field].texts.assign(texts.begin(), texts.end());
       }
     }
-    return index.put(document);
+    return document;
+  }
+  Status try_put(const std::string& key, const Values& values, UnixMillis expires_at = UnixMillis::max()) {
+    return index.put(document_of(key, values, expires_at));
   }
   void put(const std::string& key, const Values& values) { EXPECT_TRUE(try_put(key, values)); }
 

@@ -135,12 +135,62 @@ TEST(SearchIndex, KeepsValuesForSorting) {
 
 TEST(SearchIndex, AnInvalidValueRemovesTheDocument) {
   TestIndex test("t TEXT g GEO v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2");
-  for (const auto& bad :
-       std::vector<Values::value_type>{{"g", {"1,91"}}, {"g", {"1"}}, {"v", {"abc"}}, {"t", Texts(200'001)}}) {
+  for (const auto& bad : std::vector<Values::value_type>{{"g", {"1,91"}}, {"g", {"1"}}, {"v", {"abc"}}}) {
     test.put("a", {{"t", {"old"}}});
     EXPECT_FALSE(test.try_put("a", {bad, {"t", {"new"}}}));
     EXPECT_FALSE(test.index.key_of(0));
     EXPECT_EQ(test.index.size() + test.index.term_count() + test.index.record_count(), 0U);
+  }
+}
+
+std::string numbered_words(int first, int count) {
+  std::string text;
+  for (int number = first; number < first + count; ++number) text += fmt::format("w{}x running, ", number);
+  return text;
+}
+
+// At each pause, another document takes and gives up terms that the long one has no posting for yet.
+TEST(SearchIndex, StepsGiveTheSameIndexAsOnePiece) {
+  const std::string key = "long";
+  TestIndex whole("t TEXT g TAG");
+  TestIndex stepped("t TEXT g TAG");
+  for (const int first : {0, 3000}) {
+    const Values values{{"t", {numbered_words(first, 6000), "finale"}}, {"g", {numbered_words(first, 500)}}};
+    whole.put(key, values);
+    const Document document = stepped.document_of(key, values);
+    Pace pace(stepped.memory);
+    Status status;
+    int pauses = 0;
+    for ([[maybe_unused]] const Pause pause : stepped.index.put(document, pace, status)) {
+      stepped.put("short", {{"t", {numbered_words(first + pauses++, 2)}}});
+      stepped.index.remove("short");
+    }
+    EXPECT_TRUE(status);
+    EXPECT_GT(pauses, 50);
+    EXPECT_EQ(stepped.index.term_count(), whole.index.term_count());
+    EXPECT_EQ(stepped.index.record_count(), whole.index.record_count());
+    for (const char* query :
+         {"w1x", "w3001x", "finale", "runs", "\"w5998x running w5999x\"", "\"w5999x running w5998x\""})
+      EXPECT_EQ(stepped.keys(query), whole.keys(query)) << query;
+  }
+  EXPECT_EQ(stepped.keys("\"running w8999x\" finale"), Texts{key});
+  Pace pace(stepped.memory);
+  EXPECT_GT(std::ranges::distance(stepped.index.remove(key, pace)), 10);
+  EXPECT_EQ(stepped.index.size() + stepped.index.term_count() + stepped.index.record_count(), 0U);
+}
+
+TEST(SearchIndex, WorkThatIsDroppedLeaksNothing) {
+  const std::string key = "long";
+  const Values values{{"t", {numbered_words(1000, 1000)}}};
+  bool has_ended = false;
+  for (int steps = 0; !has_ended; ++steps) {
+    TestIndex test("t TEXT");
+    test.put(key, {{"t", {numbered_words(0, 1000)}}});
+    const Document document = test.document_of(key, values);
+    Pace pace(test.memory);
+    Status status;
+    Stepwise work = test.index.put(document, pace, status);
+    has_ended = std::ranges::next(work.begin(), steps, work.end()) == work.end();
   }
 }
 

@@ -92,13 +92,14 @@ Result<Progress> Searches::step(Part& part) {
     if (Result<Progress> begun = begin(part); !begun || *begun != Progress::kDone) return begun;
   }
   const bool needs_all = order.question.topic != search::Topic::kFigures;
-  const Grant readiness = needs_all ? indexes_.readiness(*part.index, part.last_note) : Grant::kGo;
+  const Result<bool> is_ready = needs_all ? indexes_.is_ready(*part.index, part.last_note) : true;
+  if (!is_ready) return std::unexpected(is_ready.error());
   // The asking node takes a new index back after this error.
   const bool is_too_large =
       order.question.topic == search::Topic::kBuild && part.index->index().size() != 0 && memory_.is_above_data_limit();
-  if (readiness == Grant::kRefuse || is_too_large) return fail(std::string(indexer::kNoRoomForIndex));
+  if (is_too_large) return fail(std::string(indexer::kNoRoomForIndex));
   if (part.index != indexes_.find(order.question.definition->name)) return ask_again("The index has changed");
-  return is_behind_ || readiness == Grant::kWait ? Progress::kBlocked : scan(part);
+  return is_behind_ || !*is_ready ? Progress::kBlocked : scan(part);
 }
 
 // From here on the worker has each write that was acknowledged before the query, even if a slot moves away later.
@@ -114,7 +115,10 @@ Result<Progress> Searches::begin(Part& part) {
   }
   if (order.slots != worker_.routes().owned) return ask_again("The slots are changing");
   if (order.catalog != catalog_) return ask_again("The index has changed");
-  part.index = indexes_.find(order.question.definition->name);
+  const indexer::IndexSet::IndexPtr index = indexes_.find(order.question.definition->name);
+  // The index knows the expiry of a document's fields only after the last step.
+  if (indexes_.is_changing(*index) && order.question.topic != search::Topic::kFigures) return Progress::kBlocked;
+  part.index = index;
   if (indexes_.note_expired_fields(*part.index, worker_.now())) ask_for_turn(Progress::kMore);
   part.last_note = indexes_.last_note();
   return Progress::kDone;

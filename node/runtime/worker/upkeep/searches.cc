@@ -75,20 +75,26 @@ void Searches::ask_for_turn(search::Progress progress) {
   longest_sleep_ = std::min(longest_sleep_, Millis(progress == search::Progress::kMore ? 0 : 1));
 }
 
+void Searches::hold_writers(bool holds) {
+  if (std::exchange(holds_writers_, holds) == holds) return;
+  node_.search.count_behind(holds ? 1 : -1);
+  if (!holds) node_.workers.wake_all();
+}
+
 void Searches::work_on_indexes() {
   constexpr size_t kBackgroundBudget = 40'000;  // 0.4 ms
   constexpr uint64_t kIndexingNanos = 2'000'000;
-  const indexer::Turn turn{worker_.now(), tentative_, memory_, worker_.config().search_max_document_text};
+  const indexer::Turn turn{worker_.now(), tentative_, memory_};
   const uint64_t began = nanos_now();
+  const auto has_time = [began] { return nanos_now() < began + kIndexingNanos; };
   if (memory_.must_give_way()) indexes_.give_up_largest(turn.now);
   const bool had_work = indexes_.has_work(turn.now);
-  const search::Progress notes = indexes_.apply_notes(turn, [began] { return nanos_now() < began + kIndexingNanos; });
-  if (const bool is_behind = notes == search::Progress::kMore; std::exchange(is_behind_, is_behind) != is_behind) {
-    node_.search.count_behind(is_behind ? 1 : -1);
-    if (!is_behind) node_.workers.wake_all();
-  }
-  ask_for_turn(notes);
-  ask_for_turn(indexes_.work(kBackgroundBudget, turn));
+  const search::Progress notes = indexes_.apply_notes(turn, has_time);
+  const search::Progress background = indexes_.work(kBackgroundBudget, turn);
+  const search::Progress large = indexes_.work_on_large_documents(turn, has_time);
+  is_behind_ = notes == search::Progress::kMore;
+  hold_writers(is_behind_ || (large == search::Progress::kMore && indexes_.has_large_backlog()));
+  for (const search::Progress progress : {notes, background, large}) ask_for_turn(progress);
   memory_.end_turn();
   const auto command = command_of(search::Topic::kBuild, search::QueryKind::kSearch);
   if (had_work) worker_.stats().commands[command].nanos.add(nanos_now() - began);
@@ -116,7 +122,7 @@ indexer::IndexState Searches::state() const {
 }
 
 bool Searches::is_active() const {
-  return generation_ != node_.search.generation() || !parts_.empty() || !arrived_.empty() || !waiting_.empty() ||
+  return generation_ != node_.search.generation() || holds_writers_ || !parts_.empty() || !arrived_.empty() || !waiting_.empty() ||
          indexes_.has_work(worker_.now()) ||
          (!indexes_.empty() && (keyspace_ != &worker_.databases()[Database()] || is_memory_tight()));
 }

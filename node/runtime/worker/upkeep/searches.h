@@ -65,6 +65,7 @@ class Searches final : private store::KeyObserver {
   void adopt_catalog();
   void find_tentative_slots();
   void note_unapplied_writes();
+  void hold_writers(bool holds);
   void work_on_indexes();
   void publish_state();
   void ask_for_turn(search::Progress progress);
@@ -90,7 +91,8 @@ class Searches final : private store::KeyObserver {
   std::list<Part> arrived_;
   std::list<Part> parts_;  // in the order of their next steps; the partition's holder reads them
   bool has_work_ = false;
-  bool is_behind_ = false;
+  bool is_behind_ = false;  // with the notes
+  bool holds_writers_ = false;
   SlotSet tentative_;
   Millis longest_sleep_ = Millis::max();
 

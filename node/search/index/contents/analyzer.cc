@@ -13,40 +13,45 @@ constexpr size_t kShortestStemmedWord = 4;  // in bytes, as in Redis
 
 class Analyzer {
  public:
-  explicit Analyzer(Contents& contents) : contents_(contents) {}
+  Analyzer(Contents& contents, Pace& pace) : contents_(contents), pace_(pace) {}
 
-  void add_field(size_t number, const FieldValues& values) {
-    const Field& field = contents_.definition->fields[number];
-    if (field.index_missing && values.texts.empty() && values.numbers.empty()) {
-      others_.push_back({term(kMissingSpace, field.name)});
+  Stepwise add_fields(const Document& document) {
+    for (size_t number = 0; number < document.fields.size(); ++number) {
+      const Field& field = contents_.definition->fields[number];
+      const FieldValues& values = document.fields[number];
+      if (field.index_missing && values.texts.empty() && values.numbers.empty())
+        others_.push_back({term(kMissingSpace, field.name)});
+      if (field.no_index || values.texts.empty()) continue;
+      if (field.type == FieldType::kText)
+        co_yield std::ranges::elements_of(add_texts(field, *contents_.layout.fields[number].text_field, values.texts));
+      if (field.type == FieldType::kTag) co_yield std::ranges::elements_of(add_tags(field, number, values.texts));
     }
-    if (field.no_index) return;
-    if (field.type == FieldType::kText) add_texts(field, *contents_.layout.fields[number].text_field, values.texts);
-    if (field.type == FieldType::kTag) add_tags(field, number, values.texts);
   }
 
-  Analysis finish() {
-    Analysis analysis{.length = static_cast<uint32_t>(words_.size())};
-    std::ranges::sort(words_, {}, kOrder);
+  Stepwise finish(Analysis& analysis) {
+    analysis.length = static_cast<uint32_t>(words_.size());
+    co_yield std::ranges::elements_of(sort_occurrences(words_, pace_));
     for (Occurrences rest = words_; !rest.empty();) {
       const Occurrences word = take_term(rest);
       analysis.top_frequency = std::max(analysis.top_frequency, frequency(word));
       add_stems(word);
+      if (pace_.is_due_after(kTermCost + word.size())) co_yield {};
     }
-    std::ranges::sort(others_, {}, kOrder);
-    analysis.occurrences.resize(words_.size() + others_.size());
-    std::ranges::merge(words_, others_, analysis.occurrences.begin(), {}, kOrder, kOrder);
-    return analysis;
+    co_yield std::ranges::elements_of(sort_occurrences(others_, pace_));
+    analysis.occurrences.reserve(words_.size() + others_.size());
+    co_yield std::ranges::elements_of(merge_occurrences(words_, others_, analysis.occurrences, pace_));
   }
 
  private:
-  static constexpr auto kOrder = [](Occurrence use) { return uint64_t{use.term} << 32 | use.position; };
+  static constexpr size_t kTermCost = 2 * kLookupCost;
 
   TermId term(size_t space, std::string_view text) {
-    return contents_.dictionary.find_or_create(term_name(space, text));
+    const TermId id = contents_.dictionary.find_or_create(term_name(space, text));
+    if (pace_.pauses()) contents_.dictionary.pin(id);
+    return id;
   }
 
-  void add_texts(const Field& field, uint8_t text_field, Args texts) {
+  Stepwise add_texts(const Field& field, uint8_t text_field, Args texts) {
     stemmed_[text_field] = !field.no_stem;
     for (size_t i = 0; i < texts.size(); ++i) {
       if (i > 0) position_ += kValueGap;
@@ -54,15 +59,17 @@ class Analyzer {
       for (Tokenizer tokens(texts[i], contents_.definition->accents()); const Token* token = tokens.next();) {
         if (!contents_.stop_words.excludes(*token))
           words_.push_back({term(kWordSpace, token->text), position_++, text_field});
+        if (pace_.is_due_after(kTermCost + token->text.size())) co_yield {};
       }
     }
   }
 
-  void add_tags(const Field& field, size_t space, Args texts) {
+  Stepwise add_tags(const Field& field, size_t space, Args texts) {
     for (const std::string_view text : texts) {
-      for (const std::string_view tag : split_tags(text, field.separator)) {
-        if (tag.empty() && !field.index_empty) continue;
-        others_.push_back({field.case_sensitive ? term(space, tag) : term(space, fold_case(tag))});
+      for (TagSplitter tags(text, field.separator); const std::optional<std::string_view> tag = tags.next();) {
+        if (!tag->empty() || field.index_empty)
+          others_.push_back({field.case_sensitive ? term(space, *tag) : term(space, fold_case(*tag))});
+        if (pace_.is_due_after(kTermCost + tag->size())) co_yield {};
       }
     }
   }
@@ -89,18 +96,19 @@ class Analyzer {
   }
 
   Contents& contents_;
-  std::vector<Occurrence> words_;
-  std::vector<Occurrence> others_;
+  Pace& pace_;
+  OccurrenceList words_{pace_.scratch()};
+  OccurrenceList others_{pace_.scratch()};
   std::bitset<Definition::kMostTextFields> stemmed_;
   uint32_t position_ = 0;
 };
 
 }  // namespace
 
-Analysis analyze(Contents& contents, const Document& document) {
-  Analyzer analyzer(contents);
-  for (size_t field = 0; field < document.fields.size(); ++field) analyzer.add_field(field, document.fields[field]);
-  return analyzer.finish();
+Stepwise analyze(Contents& contents, const Document& document, Pace& pace, Analysis& analysis) {
+  Analyzer analyzer(contents, pace);
+  co_yield std::ranges::elements_of(analyzer.add_fields(document));
+  co_yield std::ranges::elements_of(analyzer.finish(analysis));
 }
 
 }  // namespace guccho::search::indexing

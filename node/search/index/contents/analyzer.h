@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/search/index/contents/contents.h"
+#include "node/search/index/contents/occurrence_order.h"
 
 namespace guccho::search::indexing {
 
@@ -9,12 +10,12 @@ namespace guccho::search::indexing {
 inline constexpr uint32_t kValueGap = 100;
 
 struct Analysis {
-  std::vector<Occurrence> occurrences;  // in a record's order
+  OccurrenceList occurrences;  // in a record's order
   uint32_t length = 0;
   double top_frequency = 0;
 };
 
-// Creates the terms that the dictionary lacks.
-Analysis analyze(Contents& contents, const Document& document);
+// Creates the terms that the dictionary lacks. If the work pauses, it pins the document's terms.
+Stepwise analyze(Contents& contents, const Document& document, Pace& pace, Analysis& analysis);
 
 }  // namespace guccho::search::indexing

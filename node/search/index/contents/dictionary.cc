@@ -26,7 +26,7 @@ void Dictionary::remove_posting(TermId term, DocumentId document) {
   Term* entry = terms_[term];
   entry->remove(memory_, document);
   --postings_;
-  if (entry->documents() > 0) return;
+  if (entry->documents() > 0 || pinned_.contains(term)) return;
 
   if (entry->space() == kWordSpace) --words_;
   by_name_.erase_at(memory_, lower_bound(entry->name()));

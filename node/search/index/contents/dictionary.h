@@ -22,6 +22,10 @@ class Dictionary {
   void add_posting(TermId term, DocumentId document);
   // A term is removed with its last posting, and its ID is used again.
   void remove_posting(TermId term, DocumentId document);
+  // A pinned term stays without a posting, so other documents may change while a long one is analyzed.
+  void pin(TermId term) { pinned_.insert(term); }
+  // Each pinned term has a posting by now.
+  void unpin_all() { pinned_ = {}; }
 
   bool free_step(Budget& budget);
 
@@ -29,6 +33,7 @@ class Dictionary {
   Memory& memory_;
   NameTable<Term> terms_;
   SortedSet<TermId> by_name_;
+  IdSet pinned_;
   size_t words_ = 0;
   size_t postings_ = 0;
 };

@@ -5,14 +5,14 @@
 
 #include "node/search/index/contents/analyzer.h"
 #include "node/search/index/contents/geo.h"
+#include "node/search/schema/limits.h"
 #include "node/search/text/fold.h"
 #include "node/search/vectors/elements.h"
 
 namespace guccho::search::indexing {
 namespace {
 
-// The densest text is a letter and a symbol of two bytes in turn.
-static_assert(kMostDocumentText / 3 * 2 + kMostDocumentValues * (kValueGap + 1) < 1U << Occurrence::kPositionBits);
+static_assert(kMostDocumentWords + kMostDocumentValues * (kValueGap + 1) < 1U << Occurrence::kPositionBits);
 
 Status check_value(const Field& field, std::string_view value) {
   if (field.type == FieldType::kVector) return check_vector(field.vector, value);
@@ -20,21 +20,14 @@ Status check_value(const Field& field, std::string_view value) {
   return {};
 }
 
-Status check_document(const Definition& definition, const Document& document) {
-  size_t text_bytes = 0;
-  size_t values = 0;
+Status check_values(const Definition& definition, const Document& document) {
   for (size_t i = 0; i < document.fields.size(); ++i) {
     const Field& field = definition.fields[i];
-    values += document.fields[i].texts.size() + document.fields[i].numbers.size();
     for (const std::string_view value : document.fields[i].texts) {
-      if (field.type != FieldType::kVector) text_bytes += value.size();
       const Status valid = check_value(field, value);
       if (!valid) return fail(fmt::format("{} in field `{}`", valid.error().text, field.name.substr(0, 128)));
     }
   }
-  if (text_bytes > kMostDocumentText)
-    return fail(fmt::format("Document has more than {} bytes of text", kMostDocumentText));
-  if (values > kMostDocumentValues) return fail(fmt::format("Document has more than {} values", kMostDocumentValues));
   return {};
 }
 
@@ -88,13 +81,22 @@ std::vector<std::string> field_sections(const Contents& contents, const Document
 
 }  // namespace
 
-Result<Record*> build_record(Contents& contents, const Document& document, const Record* old) {
-  if (const Status valid = check_document(*contents.definition, document); !valid) return fail(valid.error().text);
+Stepwise build_record(Contents& contents, const Document& document, const Record* old, Pace& pace,
+                      Result<Record*>& built) {
+  if (const Status valid = check_values(*contents.definition, document); !valid) {
+    built = std::unexpected(valid.error());
+    co_return;
+  }
 
   const uint64_t text_hash = hash_texts(*contents.definition, document);
   const bool same = old != nullptr && old->text_hash == text_hash;
-  const Analysis analysis =
-      same ? Analysis{.length = old->length, .top_frequency = old->top_frequency} : analyze(contents, document);
+  Analysis analysis{.occurrences = OccurrenceList(pace.scratch())};
+  if (same) {
+    analysis.length = old->length;
+    analysis.top_frequency = old->top_frequency;
+  } else {
+    co_yield std::ranges::elements_of(analyze(contents, document, pace, analysis));
+  }
   const Occurrences occurrences = same ? old->occurrences() : Occurrences(analysis.occurrences);
 
   const std::vector<std::string> fields = field_sections(contents, document, same ? old : nullptr);
@@ -106,7 +108,7 @@ Result<Record*> build_record(Contents& contents, const Document& document, const
                             .score = document.score,
                             .top_frequency = static_cast<float>(analysis.top_frequency),
                             .length = analysis.length};
-  return Record::create(contents.memory, header, document.slot, sections);
+  built = Record::create(contents.memory, header, document.slot, sections);
 }
 
 }  // namespace guccho::search::indexing

@@ -4,15 +4,16 @@
 namespace guccho::search::indexing {
 namespace {
 
-void reindex_terms(Dictionary& dictionary, DocumentId id, Occurrences before, Occurrences after) {
-  while (!before.empty() || !after.empty()) {
-    const TermId old_term = before.empty() ? kNoId : before.front().term;
-    const TermId new_term = after.empty() ? kNoId : after.front().term;
-    if (old_term < new_term) dictionary.remove_posting(old_term, id);
-    if (new_term < old_term) dictionary.add_posting(new_term, id);
-    if (old_term <= new_term) take_term(before);
-    if (new_term <= old_term) take_term(after);
-  }
+// Takes the first term of both lists. Returns the cost.
+size_t reindex_term(Dictionary& dictionary, DocumentId id, Occurrences& before, Occurrences& after) {
+  const TermId old_term = before.empty() ? kNoId : before.front().term;
+  const TermId new_term = after.empty() ? kNoId : after.front().term;
+  if (old_term < new_term) dictionary.remove_posting(old_term, id);
+  if (new_term < old_term) dictionary.add_posting(new_term, id);
+  size_t cost = old_term == new_term ? 0 : 2 * kLookupCost;
+  if (old_term <= new_term) cost += take_term(before).size();
+  if (new_term <= old_term) cost += take_term(after).size();
+  return cost;
 }
 
 // Calls `visit` once for each distinct code.
@@ -39,9 +40,12 @@ void reindex_codes(Contents& contents, size_t field, DocumentId id, const Record
 
 }  // namespace
 
-void reindex(Contents& contents, DocumentId id, const Record* before, const Record* after) {
-  reindex_terms(contents.dictionary, id, before != nullptr ? before->occurrences() : Occurrences(),
-                after != nullptr ? after->occurrences() : Occurrences());
+Stepwise reindex(Contents& contents, DocumentId id, const Record* before, const Record* after, Pace& pace) {
+  Occurrences old_terms = before != nullptr ? before->occurrences() : Occurrences();
+  Occurrences new_terms = after != nullptr ? after->occurrences() : Occurrences();
+  while (!old_terms.empty() || !new_terms.empty()) {
+    if (pace.is_due_after(reindex_term(contents.dictionary, id, old_terms, new_terms))) co_yield {};
+  }
   for (size_t field = 0; field < contents.codes.size(); ++field) reindex_codes(contents, field, id, before, after);
   if (after != nullptr) contents.totals.add(*after);
   if (before != nullptr) contents.totals.subtract(*before);

@@ -2,10 +2,11 @@
 #pragma once
 
 #include "node/search/index/contents/contents.h"
+#include "node/search/index/stepwise.h"
 
 namespace guccho::search::indexing {
 
 // `before` is null for a new document, and `after` for a removed one.
-void reindex(Contents& contents, DocumentId id, const Record* before, const Record* after);
+Stepwise reindex(Contents& contents, DocumentId id, const Record* before, const Record* after, Pace& pace);
 
 }  // namespace guccho::search::indexing
