@@ -20,7 +20,7 @@ MISSING = {}
 # What we have beyond 7.0. The first two are what our nodes ask of each other.
 NEWER = {"cluster|importslots", "cluster|router", "cluster|archive", "cluster|backup",
          "cluster|intake", "cluster|intakemark", "cluster|transactions", "cluster|getindexes", "cluster|search",
-         "cluster|setindexes", "cluster|setaside", "cluster|renewsecret",
+         "cluster|setindexes", "cluster|useindexes", "cluster|setaside", "cluster|renewsecret",
          "client|maint_notifications", "hotkeys|top", "sentinel",
          *(name for row in test_table.ROWS if "left_out" not in row for name in row.get("commands", "").split())}
 

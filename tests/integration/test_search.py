@@ -76,7 +76,8 @@ class OnOneNode(Case):
                 self.assertEqual(user.ask("FT.SEARCH", "i", "*") == [0], may_search, keys)
                 for request in ("FT.SEARCH wide *", "FT.AGGREGATE wide *", "FT.TAGVALS wide n", "FT.INFO wide",
                                 "FT.CURSOR READ wide 1", "FT.DROPINDEX wide", "FT.DROPINDEX i DD", "FT.ALIASADD a wide",
-                                "FT.CREATE all SCHEMA n TAG", "CLUSTER SEARCH x", "CLUSTER SETINDEXES x"):
+                                "FT.CREATE all SCHEMA n TAG", "CLUSTER SEARCH x", "CLUSTER SETINDEXES x",
+                                "CLUSTER USEINDEXES x"):
                     self.assertIn("NOPERM", str(user.ask(*request.split())), request)
 
     @slow

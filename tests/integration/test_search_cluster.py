@@ -3,6 +3,7 @@
 import os
 import time
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 from integration.lib import moves
 from integration.lib.background import Background
@@ -183,6 +184,27 @@ class Definitions(SearchCase):
         self.raw(second).call("SET", "hash:string", 1)
         second.call("FT.DROPINDEX", "alias", "DD")
         self.assertEqual([self.raw(first).call("KEYS", "*"), first.call("FT._LIST")], [[b"hash:string"], []])
+
+    def test_a_shard_that_refuses_writes_follows_each_change_and_logs_it_later(self):
+        first, second = self.routed(2, 0, appendonly="yes", **CALM).servers
+        client = self.raw(first)
+        self.filled(client)
+        second.call("CONFIG", "SET", "min-replicas-to-write", 1)
+        for change, name in ((("FT.CREATE", "other", "PREFIX", 1, "hash:", "SCHEMA", "n", "NUMERIC"), "other"),
+                             (("FT.ALTER", "other", "SCHEMA", "ADD", "none", "TAG"), "other"),
+                             (("FT.ALIASADD", "alias", "other"), "alias"),
+                             (("FT.DROPINDEX", "hash"), "alias")):
+            self.assertEqual([client.ask(*change), client.ask("FT.SEARCH", name, "*", "LIMIT", 0, 0)], ["OK", [150]])
+        first.call("CONFIG", "SET", "min-replicas-to-write", 1)
+        self.assertIn("NOREPLICAS", str(client.ask("FT.DROPINDEX", "other")))
+        self.assertEqual(client.call("FT._LIST"), [b"other"])
+
+        def logged():
+            return any(b"alias" in path.read_bytes() for path in Path(second.directory).rglob("*.aof"))
+
+        self.assertFalse(logged())
+        second.call("CONFIG", "SET", "min-replicas-to-write", 0)
+        until(logged, 20, "the shard logs the definitions")
 
     def test_shards_do_not_send_definitions_that_the_asking_node_has(self):
         first, second = self.routed(2, 0, **CALM).servers

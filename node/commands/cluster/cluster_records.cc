@@ -579,6 +579,18 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .complexity = "O(N) for N open transactions",
         .arguments = "decision/string? id/integer?",
     },
+    {
+        .name = "useindexes",
+        .handler = handlers::cluster_useindexes,
+        .arity = 3,
+        .flags = kReadonly | kAdmin | kNoScript | kNoMulti,
+        .where = Where::kExclusive,
+        .since = "7.2.0",
+        .group = "cluster",
+        .summary = "Internal: gives a newer catalog of search indexes to a shard that refuses writes.",
+        .complexity = "O(N) for a catalog of N bytes; indexing follows the reply",
+        .arguments = "catalog/string",
+    },
 };
 
 // The router and transfers also work at a plain server. They need the internal subcommands, and they check by MYID

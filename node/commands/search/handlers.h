@@ -13,6 +13,7 @@ namespace handlers {
 void cluster_getindexes(Context& c);
 void cluster_search(Context& c);
 void cluster_setindexes(Context& c);
+void cluster_useindexes(Context& c);
 }  // namespace handlers
 
 // Database 0 was flushed. The definitions belong to slot 0, so only its owner drops them.

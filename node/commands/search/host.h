@@ -17,6 +17,9 @@ class SearchHost {
   virtual search::CatalogPtr catalog() const = 0;
   // Inside the exclusive section.
   virtual void set_catalog(search::CatalogPtr catalog) = 0;
+  // The same for a catalog that the log does not have yet.
+  virtual void set_unlogged_catalog(search::CatalogPtr catalog) = 0;
+  virtual bool has_unlogged_catalog() const = 0;
   // Completes with this shard's answer. The question has the stamp of `catalog`.
   virtual void answer(const search::Question& question, search::CatalogPtr catalog, Deferred reply_to) = 0;
 };

@@ -4,6 +4,7 @@
 //   CLUSTER SETINDEXES catalog         takes the catalog if it is newer
 //   CLUSTER SETINDEXES catalog NEXT    orders a change: only the owner of slot 0 takes it, and each version only once
 //   CLUSTER SETINDEXES catalog FIRST   a node without slots takes it even if it is older
+//   CLUSTER USEINDEXES catalog         for a shard that refuses writes: takes a newer catalog, and logs it later
 //   CLUSTER SEARCH question            this shard's answer (node/indexer/answers.h)
 #include <algorithm>
 
@@ -22,7 +23,7 @@ namespace {
 constexpr std::string_view kOnlyForNodes = "NOPERM For search, masteruser needs the right to PSYNC";
 
 void install(Context& c, const search::CatalogPtr& catalog) {
-  if (catalog->stamp() == c.host.search.catalog()->stamp()) return;
+  if (catalog->stamp() == c.host.search.catalog()->stamp() && !c.host.search.has_unlogged_catalog()) return;
   c.host.search.set_catalog(catalog);
   c.mark_dirty();
   c.replicate_as({"PING", std::string(kCatalogPing) + catalog->encoded()});
@@ -61,7 +62,16 @@ void handlers::cluster_setindexes(Context& c) {
   // While slots arrive as a whole, only their source knows the newest catalog.
   const bool is_informed =
       c.caller.importing || std::ranges::none_of(view->slots->importing, &cluster::SlotTable::Moving::whole);
-  if ((*offered)->stamp() > own || (is_first && is_informed && view->self().slot_count == 0)) install(c, *offered);
+  if ((*offered)->stamp() >= own || (is_first && is_informed && view->self().slot_count == 0)) install(c, *offered);
+  c.reply.ok();
+}
+
+void handlers::cluster_useindexes(Context& c) {
+  if (!c.session->is_trusted()) return c.reply.error(kOnlyForNodes);
+  if (!c.is_primary) return c.reply.error("TRYAGAIN This node is a replica");
+  const Result<search::CatalogPtr> offered = search::Catalog::decode(c.arg(2));
+  if (!offered) return c.reply.error("ERR " + offered.error().text);
+  if ((*offered)->stamp() > c.host.search.catalog()->stamp()) c.host.search.set_unlogged_catalog(*offered);
   c.reply.ok();
 }
 

@@ -39,7 +39,13 @@ bool start_query(Workers& workers, const search::Question& question, const searc
 
 void NodeSearch::set_catalog(search::CatalogPtr catalog) {
   catalog_.store(std::move(catalog));
+  is_unlogged_.store(false);
   ++generation_;
+}
+
+void NodeSearch::set_unlogged_catalog(search::CatalogPtr catalog) {
+  set_catalog(std::move(catalog));
+  is_unlogged_.store(true);
 }
 
 void NodeSearch::start(ShardQuery::Order&& order) {

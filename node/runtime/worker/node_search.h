@@ -17,6 +17,8 @@ class NodeSearch final : public commands::SearchHost {
 
   search::CatalogPtr catalog() const override { return catalog_.load(); }
   void set_catalog(search::CatalogPtr catalog) override;
+  void set_unlogged_catalog(search::CatalogPtr catalog) override;
+  bool has_unlogged_catalog() const override { return is_unlogged_.load(); }
   // Grows with each new catalog, and is cheaper to read.
   uint64_t generation() const { return generation_.load(); }
   // On the worker of the asking connection.
@@ -32,6 +34,7 @@ class NodeSearch final : public commands::SearchHost {
   NodeState& node_;
   std::atomic<search::CatalogPtr> catalog_{search::Catalog::empty()};
   std::atomic<uint64_t> generation_{0};
+  std::atomic<bool> is_unlogged_{false};
   std::atomic<int> workers_behind_{0};
   Cursors cursors_;
 };

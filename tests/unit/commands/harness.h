@@ -71,6 +71,8 @@ struct FakeSearch : SearchHost {
   search::CatalogPtr current = search::Catalog::empty();
   search::CatalogPtr catalog() const override { return current; }
   void set_catalog(search::CatalogPtr next) override { current = std::move(next); }
+  void set_unlogged_catalog(search::CatalogPtr next) override { current = std::move(next); }
+  bool has_unlogged_catalog() const override { return false; }
   void answer(const search::Question&, search::CatalogPtr, Deferred) override {}
 };
 

@@ -22,6 +22,14 @@ Steps copy_catalog(Job& job, search::CatalogPtr catalog, std::vector<Call>& shar
     if (call.ok() && job.command().spec != nullptr && job.command().spec->has(commands::kWrite))
       job.note_write_at(call.upstream);
   }
+  // The change is decided, and a shard that refuses writes must still answer queries.
+  for (Call& call : shards) {
+    if (call.ok() || call.state != Call::State::kDone) continue;
+    Call unlogged{.message = {.request = encode({"CLUSTER", "USEINDEXES", catalog->encoded()})},
+                  .route = Route(call.route.slot())};
+    co_await job.at_owner(unlogged);
+    if (unlogged.ok()) call = std::move(unlogged);
+  }
 }
 
 // A shard that has the catalog `known` does not send it.
@@ -130,7 +138,7 @@ void ClusterCatalog::watch_shards(WorkerState& worker, Jobs& jobs) {
   const uint64_t generation = worker.node().search.generation();
   if (std::exchange(seen_generation_, generation) != generation && routes.owned.contains(Slot()))
     repaired_primaries_.clear();
-  if (primaries == repaired_primaries_) return;
+  if (primaries == repaired_primaries_ && !worker.node().search.has_unlogged_catalog()) return;
   next_repair_ = Instant::max();
   jobs.start([this, &primaries](Job& job) { return repair(job, primaries); }, nullptr, 0);
 }
@@ -140,7 +148,9 @@ Steps ClusterCatalog::repair(Job& job, std::vector<NodeId> primaries) {
   Status status;
   co_await refresh(job, status);
   // A node without slots may come from another cluster. Its catalog must not win once SETSLOT gives it a slot.
-  if (status && job.worker.routes().owned.empty() && cached_->stamp().version != 0) {
+  // A node with slots uses the same command to log a catalog that it took while it refused writes.
+  const bool needs_copy = job.worker.routes().owned.empty() || job.worker.node().search.has_unlogged_catalog();
+  if (status && needs_copy && cached_->stamp().version != 0) {
     Call own{.message = {.request = encode({"CLUSTER", "SETINDEXES", cached_->encoded(), "FIRST"})},
              .node = job.view().self().id};
     co_await job.at_node(own, job.time_left());
