@@ -345,6 +345,9 @@ class ReplicationHost {
   virtual void reopen_slot(uint64_t client, Slot slot) = 0;
   virtual bool uses_lock(uint64_t lock) = 0;
   virtual std::vector<uint64_t> used_locks() = 0;
+  // For commands that list keys. See locks/lock_table.h and locks/commit_times.h.
+  virtual std::optional<Slot> next_slot_with_open_writes(Slot after) = 0;
+  virtual std::optional<Micros> age_of_last_commit() = 0;
   // For members of 0.5.0, in the words of runtime/state/setting_rules.h.
   virtual std::vector<std::string> shared_settings() = 0;
   virtual void note_shared_settings(std::span<const std::string_view> words) = 0;

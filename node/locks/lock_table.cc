@@ -20,6 +20,10 @@ bool is_lock(const Request& request) {
   return request.kind == Kind::kLock || request.kind == Kind::kTryLock;
 }
 
+bool may_have_open_writes(const Lock& lock) {
+  return lock.part != 0 || lock.prepared;
+}
+
 // Routers pipeline only such commands.
 bool is_in_lane(const Request& request) {
   return request.kind == Kind::kSharedLink && !request.all && request.slots.size() == 1;
@@ -62,6 +66,7 @@ bool LockTable::is_clear(const Request& request, Place place) const {
   if (request.all && is_lock(request))
     return !has_other_locks(request.lock) && (entries_.empty() || entries_.begin()->first >= place);
   if (request.all) return locks_.empty();
+  if (request.surveys && has_open_writes()) return false;
   if (primary_lock() != 0 && !request.only_reads) return false;
   const auto has_earlier = [&](const std::set<Place>& places) {
     return is_lock(request) && !is_reserved && !places.empty() && *places.begin() < place;
@@ -86,12 +91,12 @@ bool LockTable::was_refused(const Request& request) const {
 }
 
 Verdict LockTable::admit(const Request& request, Instant now) {
-  if (request.slots.empty() && !request.all) return Verdict::kGo;
+  if (request.slots.empty() && !request.all && !request.surveys) return Verdict::kGo;
   if (request.kind == Kind::kLock && ended_.contains(request.lock)) return Verdict::kRefuse;
   auto known = places_.find(request.waiter);
   const auto is_same = [&](const Request& old) {
     return old.slots == request.slots && old.all == request.all && old.patient == request.patient &&
-           old.only_reads == request.only_reads;
+           old.only_reads == request.only_reads && old.surveys == request.surveys;
   };
   if (known != places_.end() && !is_same(entries_[known->second].request)) {
     leave(request.waiter, now);
@@ -168,6 +173,22 @@ void LockTable::enqueue(const Request& request, Instant now) {
   if (request.all) for_all_.insert(place);
   if (request.kind == Kind::kLock) waiting_locks_[request.lock] = request.waiter;
   for (const Slot slot : request.slots) state_of(slot).waiters.insert(place);
+  if (!request.surveys || request.all) return;
+  surveys_.insert(place);
+  place_survey(place, now);
+}
+
+// A lock that came later never makes a survey step aside, so a survey waits for two locks in a row at most.
+void LockTable::place_survey(Place place, Instant now) {
+  const Instant latest = std::min(entries_[place].since, now - kLinkPatience);
+  const auto is_long = [latest](const auto& entry) {
+    return may_have_open_writes(entry.second) && entry.second.since <= latest;
+  };
+  if (std::ranges::none_of(locks_, is_long)) {
+    for_all_.insert(place);
+  } else if (for_all_.erase(place) != 0) {
+    for (const auto& [other, entry] : entries_) offer_turn(other, now);
+  }
 }
 
 // Only a lock can have waited for this waiter, and only one that is first now.
@@ -175,7 +196,8 @@ void LockTable::leave(const Waiter& waiter, Instant now) {
   const auto known = places_.extract(waiter);
   if (!known) return;
   const Request request = std::move(entries_.extract(known.mapped()).mapped().request);
-  for_all_.erase(known.mapped());
+  const bool was_for_all = for_all_.erase(known.mapped()) != 0;
+  surveys_.erase(known.mapped());
   if (request.kind == Kind::kLock) waiting_locks_.erase(request.lock);
   std::set<Place> first;
   const auto note_first = [&first](const SlotState& state) {
@@ -186,7 +208,7 @@ void LockTable::leave(const Waiter& waiter, Instant now) {
     note_first(slots_[slot]);
     tidy(slot);
   }
-  if (request.all) {
+  if (was_for_all) {
     for (const auto& [slot, state] : slots_) note_first(state);
   }
   if (!for_all_.empty()) first.insert(*for_all_.begin());
@@ -212,6 +234,7 @@ void LockTable::tick(Instant now) {
     woken_.push_back(request.waiter);
   }
   for (const Waiter& waiter : absent) leave(waiter, now);
+  for (const Place place : surveys_) place_survey(place, now);
   std::vector<Slot> reopened;
   std::vector<std::pair<Slot, uint64_t>> forsaken;
   const auto is_old = [now](const auto& link) { return now - link.second >= kLongestRefusal; };
@@ -253,13 +276,28 @@ void LockTable::narrow(LockId id, Instant now) {
   for (const auto& [place, entry] : entries_) offer_turn(place, now);
 }
 
+bool LockTable::has_open_writes() const {
+  return std::ranges::any_of(locks_, [](const auto& entry) { return may_have_open_writes(entry.second); });
+}
+
+std::optional<Slot> LockTable::next_with_open_writes(Slot after) const {
+  std::optional<Slot> next;
+  for (const auto& [id, lock] : locks_) {
+    if (!may_have_open_writes(lock)) continue;
+    for (const Slot slot : lock.slots) {
+      if (slot > after) next = std::min(next.value_or(slot), slot);
+    }
+  }
+  return next;
+}
+
 const Lock* LockTable::doubtful_holder(const Request& request) const {
   const Lock* gravest = nullptr;
   const auto consider = [&gravest](const Lock& lock) {
     const Prepared::Doubt known = gravest != nullptr ? gravest->prepared->doubt : Prepared::Doubt::kNone;
     if (lock.prepared && lock.prepared->doubt > known) gravest = &lock;
   };
-  if (request.all) {
+  if (request.all || request.surveys) {
     for (const auto& [id, lock] : locks_) consider(lock);
   }
   for (const Slot slot : request.slots) {
@@ -281,6 +319,7 @@ void LockTable::release(LockId id, Instant now) {
   const auto lock = locks_.extract(id);
   if (!lock) return;
   std::set<Place> waiters = for_all_;
+  waiters.insert_range(surveys_);
   for (const Slot slot : lock.mapped().slots) {
     if (holder_of(slot) != id) continue;
     set_holder(slot, 0);

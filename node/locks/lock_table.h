@@ -9,6 +9,9 @@
 // A *primary lock* covers all slots of the node. It is shared with reads, and excludes writes and other locks. Its
 // holder also locks each slot that it uses, which keeps reads off its tentative writes.
 //
+// A *survey* reads all slots, as DBSIZE does, so it runs when no lock has tentative or prepared writes. New locks wait
+// behind it, except while it waits for a long lock that was there before it.
+//
 // A *reservation* keeps a slot's elements for a blocked client of another node, until that client's router has fetched
 // one and has put its next client in line. Its holder never waits, so it is in no deadlock.
 #pragma once
@@ -46,6 +49,7 @@ struct Request {
   bool takes = true;        // false: it removes no element, so it passes a reservation
   bool only_reads = false;  // it passes a primary lock
   LockId lock = 0;          // that it asks for, or widens to a primary lock
+  bool surveys = false;
 };
 
 struct Reservation {
@@ -105,6 +109,10 @@ class LockTable {
   // 0: none.
   LockId holder_of(Slot slot) const { return marks_[slot.value].get() && !holders_.empty() ? holders_[slot.value] : 0; }
   const std::unordered_map<LockId, Lock>& locks() const { return locks_; }
+  // Whether the keys of some slot may differ from their committed state.
+  bool has_open_writes() const;
+  // The first such slot behind this one.
+  std::optional<Slot> next_with_open_writes(Slot after) const;
   // A lock in the request's way whose transaction is in doubt, or null.
   const Lock* doubtful_holder(const Request& request) const;
   // The lock is prepared.
@@ -139,6 +147,7 @@ class LockTable {
   bool was_refused(const Request& request) const;
   void refuse_link(const Request& request, Instant now);
   void enqueue(const Request& request, Instant now);
+  void place_survey(Place place, Instant now);
   void leave(const Waiter& waiter, Instant now);
   void offer_turn(Place place, Instant now);
   void wake_all(Instant now);
@@ -148,7 +157,8 @@ class LockTable {
   std::map<Slot, SlotState> slots_;  // A slot is marked if it has a holder, or an entry here.
   std::map<Place, Entry> entries_;
   std::map<Waiter, Place> places_;
-  std::set<Place> for_all_;
+  std::set<Place> for_all_;  // with the surveys that new locks wait for
+  std::set<Place> surveys_;
   std::unordered_map<LockId, Waiter> waiting_locks_;
   Place next_place_ = 1;
   std::vector<Waiter> woken_;

@@ -47,7 +47,7 @@ guccho_library(guccho_runtime
           router/transactions/on_transactions.cc router/transactions/peeks.cc router/transactions/span_all_keys.cc
           router/transactions/span_combine.cc router/transactions/span_commands.cc router/transactions/span_gather.cc
           router/transactions/span_keys.cc router/transactions/span_script.cc router/transactions/span_values.cc
-          router/transactions/split.cc
+          router/transactions/one_moment.cc router/transactions/split.cc
           router/pubsub/procedures.cc router/pubsub/relay.cc router/pubsub/remote_redirects.cc
           router/pubsub/remote_tracking.cc
           router/search/client_library.cc router/search/on_exec.cc router/search/own_shard.cc

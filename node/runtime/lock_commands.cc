@@ -22,6 +22,21 @@ std::vector<uint64_t> ReplicaCommands::used_locks() {
   return state_.locks.all_used();
 }
 
+std::optional<Slot> ReplicaCommands::next_slot_with_open_writes(Slot after) {
+  if (state_.locks.is_idle()) return std::nullopt;
+  return state_.locks.with([after](const locks::LockTable& table) { return table.next_with_open_writes(after); });
+}
+
+std::optional<Micros> ReplicaCommands::age_of_last_commit() {
+  static const std::vector<std::string_view> key_of_each_slot = [] {
+    std::vector<std::string_view> keys;
+    keys.reserve(kSlotCount);
+    for (Slot slot; slot.value < kSlotCount; ++slot.value) keys.push_back(name_in_slot(slot));
+    return keys;
+  }();
+  return state_.locks.commit_times.age_for(key_of_each_slot, monotonic_now());
+}
+
 std::vector<std::string> ReplicaCommands::shared_settings() {
   std::vector<std::string> words;
   state_.shared_settings.read([&](const settings::Table& table) {

@@ -29,6 +29,8 @@ class ReplicaCommands final : public commands::ReplicationHost {
   void reopen_slot(uint64_t client, Slot slot) override;
   bool uses_lock(uint64_t lock) override;
   std::vector<uint64_t> used_locks() override;
+  std::optional<Slot> next_slot_with_open_writes(Slot after) override;
+  std::optional<Micros> age_of_last_commit() override;
   std::vector<std::string> shared_settings() override;
   void note_shared_settings(std::span<const std::string_view> words) override;
   void list_doubtful_transactions(commands::Context& context) override;

@@ -23,6 +23,7 @@
 #include "node/cluster/view.h"
 #include "node/commands/cluster/handlers.h"
 #include "node/commands/host.h"
+#include "node/commands/keys/all_keys.h"
 #include "node/commands/numbers.h"
 #include "node/commands/permission.h"
 #include "node/commands/server/handlers.h"
@@ -61,23 +62,6 @@ void reply_ports(Context& c) {
   c.reply.integer(c.host.diagnostics.started().time_since_epoch().count());
   for (const uint16_t port : {c.config.router_port, c.config.router_reader_port, c.config.router_sentinel_port})
     c.reply.integer(port);
-}
-
-// Copies of a slot that arrives as a whole are still their source's, and so are those that a move left behind.
-void reply_size(Context& c) {
-  const auto view = c.host.cluster.view();
-  uint64_t keys = 0;
-  for (Slot slot; slot.value < kSlotCount; ++slot.value) {
-    if (view->owns(slot)) keys += c.host.data.keys_in_slot(slot, c.caller.db);
-  }
-  for (const cluster::SlotTable::Moving& arriving : view->slots->importing) {
-    if (!arriving.whole && !view->owns(arriving.slot)) keys += c.host.data.keys_in_slot(arriving.slot, c.caller.db);
-  }
-  if (!view->cluster_ok || c.host.cluster.view()->slots != view->slots)
-    return c.reply.error("TRYAGAIN The slots are changing");
-  c.reply.array(2);
-  c.reply.integer(view->self().slot_count);
-  c.reply.integer(static_cast<int64_t>(keys));
 }
 
 // Other nodes will run them as commands, so the caller needs all rights.
@@ -162,7 +146,7 @@ void handlers::cluster_router(Context& c) {
     return c.reply.integer(c.host.replicas.may_have_taken(number(3), Millis(number(4))) ? 1 : 0);
   }
   if (is("scripts", 0)) return reply_names(c, c.host.scripts.names());
-  if (is("size", 0)) return reply_size(c);
+  if (is("size", 0)) return reply_shard_size(c);
   c.syntax_error();
 }
 

@@ -11,6 +11,7 @@
 #include "node/commands/host.h"
 #include "node/commands/keys/all_keys.h"
 #include "node/commands/keys/handlers.h"
+#include "node/commands/keys/listing.h"
 #include "node/commands/numbers.h"
 #include "node/commands/room.h"
 #include "node/commands/scan_options.h"
@@ -95,9 +96,10 @@ struct AnySlot {
 };
 
 // Visits at least `count` entries from the cursor on, where there are as many, slot by slot. Stops before the first
-// slot for which `takes` is false. Returns the next cursor, which is 0 behind the last slot.
+// slot for which `takes` is false, and before `end`. Returns the next cursor, which is 0 behind the last slot.
 template <class Takes>
-ScanCursor walk(Context& c, ScanCursor cursor, size_t count, Takes takes, const store::Keyspace::Visit& visit) {
+ScanCursor walk(Context& c, ScanCursor cursor, size_t count, Takes takes, const store::Keyspace::Visit& visit,
+                std::optional<Slot> end = std::nullopt) {
   size_t visited = 0;
   const store::Keyspace::Visit counting = [&](const Entry& entry) {
     ++visited;
@@ -108,6 +110,7 @@ ScanCursor walk(Context& c, ScanCursor cursor, size_t count, Takes takes, const 
   for (; cursor.slot.value < kSlotCount; ++cursor.slot.value, cursor.position = 0) {
     size_t next = kSkipsEmpty ? kSlotCount : cursor.slot.value;
     for (const store::Keyspace* each : keyspaces) next = std::min(next, each->next_slot_with_keys(cursor.slot.value, next));
+    if (end && next >= end->value) return {*end, 0};
     if (next == kSlotCount) break;
     if (next != cursor.slot.value) cursor = {Slot(static_cast<uint16_t>(next)), 0};
     if (!takes(cursor.slot)) return cursor;
@@ -121,6 +124,11 @@ ScanCursor walk(Context& c, ScanCursor cursor, size_t count, Takes takes, const 
   return {};
 }
 
+// The page has waited only for its first slot.
+std::optional<Slot> end_of_page(const Context& c, ScanCursor from) {
+  return c.is_primary && lists_committed_keys(c.caller) ? c.host.replicas.next_slot_with_open_writes(from.slot) : std::nullopt;
+}
+
 // A router's SCAN goes as far as this node has all keys of each slot, and is redirected like a command on a key where
 // it has not. After ASKING it takes all that is here of one slot. Nothing after an error reply.
 std::optional<ScanCursor> walk_for_router(Context& c, ScanCursor from, size_t count,
@@ -131,7 +139,7 @@ std::optional<ScanCursor> walk_for_router(Context& c, ScanCursor from, size_t co
   const auto view = c.host.cluster.view();
   const auto decide = [&](Slot s) { return routing::route(*view, {.slot = s, .keys_missing = 1}); };
   const auto is_here = [&](Slot s) { return std::holds_alternative<routing::Serve>(decide(s)); };
-  if (is_here(from.slot)) return walk(c, from, count, is_here, visit);
+  if (is_here(from.slot)) return walk(c, from, count, is_here, visit, end_of_page(c, from));
   c.reply.error(routing::error_text(*view, decide(from.slot), routing::client_of(c.caller)));
   return std::nullopt;
 }
@@ -183,6 +191,10 @@ std::optional<Slot> slot_of_matches(std::string_view pattern) {
   return key_slot(fixed);
 }
 
+ScanCursor decode_scan_cursor(const Caller& caller, uint64_t cursor) {
+  return caller.any_keys ? ScanCursor::decode_short(cursor) : ScanCursor::decode(cursor);
+}
+
 uint64_t keys_of(std::span<store::Keyspace* const> keyspaces) {
   uint64_t total = 0;
   for (const store::Keyspace* k : keyspaces) total += k->keys();
@@ -228,10 +240,10 @@ void scan(Context& c) {
   if (refuse_script_on_a_part(c, slot_of_matches(options.pattern.value_or("")))) return;
   FoundKeys found(c, options);
   const auto collect = std::ref(found);
-  const ScanCursor from = c.caller.any_keys ? ScanCursor::decode_short(*cursor) : ScanCursor::decode(*cursor);
+  const ScanCursor from = decode_scan_cursor(c.caller, *cursor);
   const bool of_router = c.session != nullptr && c.session->of_router && !c.caller.in_exec;
   const auto next =
-      of_router ? walk_for_router(c, from, options.count, collect) : walk(c, from, options.count, AnySlot(), collect);
+      of_router ? walk_for_router(c, from, options.count, collect) : walk(c, from, options.count, AnySlot(), collect, end_of_page(c, from));
   if (next) found.reply(std::to_string(c.caller.any_keys ? next->encode_short() : next->encode()));
 }
 
@@ -254,7 +266,7 @@ void clusterscan(Context& c) {
   if (!takes(from->slot)) {
     return c.reply.error(routing::error_text(*view, decide(from->slot), routing::client_of(c.caller)));
   }
-  const ScanCursor next = walk(c, *from, options.count, takes, std::ref(found));
+  const ScanCursor next = walk(c, *from, options.count, takes, std::ref(found), end_of_page(c, *from));
   found.reply(next.encode() == 0 || (only && only != next.slot) ? "0" : print_cluster_cursor(next));
 }
 
@@ -289,6 +301,7 @@ void randomkey(Context& c) {
 }
 
 void dbsize(Context& c) {
+  if (c.caller.wants_ages && !c.caller.in_exec) return reply_shard_size(c);
   if (refuse_script_on_a_part(c)) return;
   c.reply.integer(static_cast<int64_t>(keys_of(c.host.data.keyspaces(c.caller.db))));
 }
@@ -302,4 +315,14 @@ void flushdb(Context& c) {
 }
 
 }  // namespace handlers
+
+std::optional<Listing> listing_of(const Caller& caller, const CommandSpec& spec, std::span<const std::string_view> args) {
+  if (spec.where != Where::kExclusive || !lists_committed_keys(caller)) return std::nullopt;
+  if (spec.handler == handlers::dbsize || spec.handler == handlers::randomkey) return Listing();
+  if (spec.handler == handlers::keys) return Listing{handlers::slot_of_matches(args[1])};
+  if (spec.handler == handlers::clusterscan) return Listing{key_slot(args[1])};
+  if (spec.handler != handlers::scan) return std::nullopt;
+  const Slot first = handlers::decode_scan_cursor(caller, parse_cursor(args[1]).value_or(0)).slot;
+  return first.value < kSlotCount ? std::optional(Listing{first}) : std::nullopt;
+}
 }  // namespace guccho::commands

@@ -9,6 +9,7 @@
 #include "node/commands/text.h"
 #include "node/runtime/router/forwarding/client.h"
 #include "node/runtime/router/search/procedures.h"
+#include "node/runtime/router/transactions/one_moment.h"
 #include "node/runtime/worker/connection/rights.h"
 #include "node/runtime/worker/execution/trial.h"
 #include "node/runtime/worker/worker.h"
@@ -138,6 +139,8 @@ Procedure Router::procedure_of(JobKind job, const CommandSpec& spec) {
     case JobKind::kSearch:
       return with_state(procedures::search_command, catalog_);
     case JobKind::kFanout:
+      if (reads_all_keys(spec) && spec.fanout != commands::Fanout::kScanKeys)
+        return with_state(procedures::list_at_one_moment, coordinator_);
       return procedures::of_fanout(spec.fanout);
     case JobKind::kWriteToAll:
       return procedures::write_to_all;

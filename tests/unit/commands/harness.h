@@ -146,6 +146,8 @@ struct FakeHost : ClusterHost,
   void reopen_slot(uint64_t, Slot) override {}
   bool uses_lock(uint64_t) override { return false; }
   std::vector<uint64_t> used_locks() override { return {}; }
+  std::optional<Slot> next_slot_with_open_writes(Slot) override { return {}; }
+  std::optional<Micros> age_of_last_commit() override { return {}; }
   Status check_setting(const Context&) override { return {}; }
   void share_setting(const Context&) override {}
   Status renew_bus_secret() override { return {}; }

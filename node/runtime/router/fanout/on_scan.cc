@@ -67,7 +67,10 @@ Steps read_open_slot(Job& job, Walk& walk, Call& call) {
 Steps read_page(Job& job, Walk& walk) {
   const std::string cursor = std::to_string(walk.cursor);
   walk.request[1] = cursor;
-  Call call{.message = {.request = encode(walk.request)}, .route = Route(walk.slot()), .stops_at = Fault::kAsk};
+  Call call{.message = {.request = encode(walk.request)},
+            .route = Route(walk.slot()),
+            .purpose = purpose_of_listing(job),
+            .stops_at = Fault::kAsk};
   job.renew_deadline();
   co_await job.at_owner(call);
   if (call.state == Call::State::kRefused) {

@@ -2,7 +2,6 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <numeric>
 
 #include "node/resp/reply_reader.h"
 #include "node/runtime/router/fanout/procedures.h"
@@ -12,36 +11,21 @@ namespace guccho::runtime::procedures {
 
 namespace {
 
-struct ShardSize {
-  Slot slot;
-  int64_t keys = 0;
-};
-
-// Leaves `sizes` empty when the job has failed. Slots that change hands meanwhile are in both answers or in none, which
-// the count of slots shows.
-Steps count_keys(Job& job, std::vector<ShardSize>& sizes) {
-  for (;;) {
-    const bool plain = job.worker.routes().has_other_server;
-    const Message question{.request = plain ? encode({"DBSIZE"}) : encode({"CLUSTER", "ROUTER", "SIZE"})};
-    std::vector<Call> calls = for_each_shard(job, question);
-    co_await job.at_owners(calls);
-    if (const auto failed = std::ranges::find_if_not(calls, &Call::ok); failed != calls.end())
-      co_return job.answer(*failed);
-    int64_t slots = 0;
-    for (const Call& call : calls) {
-      resp::Elements answer(call.reply);
-      slots += resp::integer_of(answer.next());
-      sizes.push_back({call.route.slot(), resp::integer_of(plain ? std::string_view(call.reply) : answer.next())});
-    }
-    if (plain || slots == job.view().slots->assigned) co_return;
-    sizes.clear();
-    if (job.is_overdue()) co_return job.fail("TRYAGAIN The primaries do not agree on who owns the slots");
-    co_await job.sleep();
+// A primary of 0.5.0 answers DBSIZE as it would to a client, so it gets the older question too.
+Steps ask_for_sizes(Job& job, std::vector<Call>& calls) {
+  const Message older{.request = encode({"CLUSTER", "ROUTER", "SIZE"})};
+  const bool plain = job.worker.routes().has_other_server;
+  calls = for_each_shard(job, plain || !job.errand ? Message{.request = encode({"DBSIZE"})} : older);
+  for (Call& call : calls) {
+    call.purpose = plain ? Purpose::kCommands : purpose_of_listing(job);
+    call.alone = call.purpose == Purpose::kAgedReads;
   }
-}
-
-int64_t total_keys(std::span<const ShardSize> sizes) {
-  return std::accumulate(sizes.begin(), sizes.end(), int64_t{0}, [](int64_t sum, ShardSize s) { return sum + s.keys; });
+  co_await job.at_owners(calls);
+  if (plain) co_return;
+  for (Call& call : calls) {
+    if (call.ok() && call.reply.starts_with(':')) call = {.message = older, .route = Route(call.route.slot())};
+  }
+  co_await job.at_owners(calls);
 }
 
 // The error for a shard whose primary cannot be reached. Empty: all can.
@@ -150,21 +134,51 @@ Steps write_to_all(Job& job) {
                        name_of(job.view(), failed->node), done, calls.size()));
 }
 
+int64_t KeyCounts::total() const {
+  return std::ranges::fold_left(shards, int64_t{0}, [](int64_t sum, Shard shard) { return sum + shard.keys; });
+}
+
+// Slots that change hands meanwhile are in both answers or in none, which the count of slots shows.
+Steps count_keys(Job& job, KeyCounts& counts) {
+  for (job.renew_deadline();;) {
+    std::vector<Call> calls;
+    co_await ask_for_sizes(job, calls);
+    if (const auto failed = std::ranges::find_if_not(calls, &Call::ok); failed != calls.end())
+      co_return job.answer(*failed);
+    const bool plain = calls.front().reply.starts_with(':');
+    int64_t slots = 0;
+    for (const Call& call : calls) {
+      resp::Elements answer(call.reply);
+      slots += resp::integer_of(answer.next());
+      counts.shards.push_back(
+          {call.route.slot(), resp::integer_of(plain ? std::string_view(call.reply) : answer.next())});
+      if (const std::string_view age = answer.next(); age.starts_with(':'))
+        counts.commit_age = std::min(counts.commit_age.value_or(Micros::max()), Micros(resp::integer_of(age)));
+    }
+    if (plain || slots == job.view().slots->assigned) co_return;
+    counts = {};
+    if (job.is_overdue()) co_return job.fail("TRYAGAIN The primaries do not agree on who owns the slots");
+    co_await job.sleep();
+  }
+}
+
 Steps dbsize(Job& job) {
-  std::vector<ShardSize> sizes;
-  co_await count_keys(job, sizes);
-  if (!sizes.empty()) job.answer_integer(total_keys(sizes));
+  KeyCounts counts;
+  co_await count_keys(job, counts);
+  if (!counts.shards.empty()) job.answer_integer(counts.total());
 }
 
 Steps randomkey(Job& job) {
-  std::vector<ShardSize> sizes;
-  co_await count_keys(job, sizes);
-  if (sizes.empty()) co_return;
+  KeyCounts counts;
+  co_await count_keys(job, counts);
+  if (counts.shards.empty()) co_return;
   // A primary may have only expired keys, or none any more.
-  while (const int64_t total = total_keys(sizes)) {
+  while (const int64_t total = counts.total()) {
     auto drawn = static_cast<int64_t>(job.jobs.random().below(static_cast<uint64_t>(total)));
-    const auto shard = std::ranges::find_if(sizes, [&](ShardSize s) { return (drawn -= s.keys) < 0; });
+    const auto shard = std::ranges::find_if(counts.shards, [&](KeyCounts::Shard s) { return (drawn -= s.keys) < 0; });
     Call call = job.call_of_command(shard->slot);
+    call.purpose = purpose_of_listing(job);
+    call.alone = call.purpose == Purpose::kAgedReads;
     co_await job.at_owner(call);
     if (!call.ok() || (call.reply != "$-1\r\n" && call.reply != "_\r\n")) co_return job.answer(call);
     shard->keys = 0;

@@ -11,6 +11,21 @@ Procedure of_fanout(commands::Fanout fanout);
 // ---- on_shards.cc ----
 // FLUSHALL, FUNCTION LOAD and their kin.
 Steps write_to_all(Job& job);
+struct KeyCounts {
+  struct Shard {
+    Slot slot;
+    int64_t keys = 0;
+  };
+  std::vector<Shard> shards;         // empty if the job has failed
+  std::optional<Micros> commit_age;  // the least that a primary has told (locks/commit_times.h)
+
+  int64_t total() const;
+};
+Steps count_keys(Job& job, KeyCounts& counts);
+// On such a link, a command that lists keys waits for open writes (commands/keys/listing.h). An errand has the locks.
+inline Purpose purpose_of_listing(const Job& job) {
+  return job.errand ? Purpose::kCommands : Purpose::kAgedReads;
+}
 Steps dbsize(Job& job);
 Steps randomkey(Job& job);
 Steps wait(Job& job);

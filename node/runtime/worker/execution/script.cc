@@ -280,10 +280,7 @@ void ScriptRun::call(std::span<const std::string_view> args, resp::Version versi
     if (refusal) {
       return put_error(reply, version, "ERR Script attempted to access a non local key in a cluster node");
     }
-    if (!from_primary_ && uses_.lock_gate.is_locked_against(caller, *spec, args)) {
-      habits_.note_undeclared_slot();  // without trials, it waits for all locks from now on
-      return refuse_here(reply, version, written_ ? kUndeclaredLockedLate : kUndeclaredLocked);
-    }
+    if (!from_primary_ && uses_.lock_gate.is_locked_against(caller, *spec, args)) return refuse_for_lock(reply, version);
     if (target.slot) {
       slot = *target.slot;
       const bool any_slot = compatible_ || caller.any_keys || (flags_ & scripting::kAllowCrossSlotKeys) != 0;
@@ -297,6 +294,7 @@ void ScriptRun::call(std::span<const std::string_view> args, resp::Version versi
   if (is_about_all && spec->has(commands::kWrite) && fail_trial()) return put_error(reply, version, kTrialFailed);
   if (spec->keys.empty() && !(needs_section(*spec) ? take_section() : take(uses_.locator.partitions_of(*spec, {}))))
     return refuse_here(reply, version, keys_are_busy());
+  if (reads_all_keys(*spec) && uses_.lock_gate.is_locked_against(caller, *spec, args)) return refuse_for_lock(reply, version);
   if (holds_section_ && !alone.owns_lock()) alone.lock();
   if (spec->has(commands::kWrite)) {
     if (busy_ && !busy_->begin_write()) return put_error(reply, version, "ERR " + std::string(busy_->kill_text()));
@@ -332,6 +330,11 @@ bool ScriptRun::fail_trial() {
 void ScriptRun::refuse_here(resp::Buffer& reply, resp::Version version, std::string_view error) {
   fail_trial();
   put_error(reply, version, error);
+}
+
+void ScriptRun::refuse_for_lock(resp::Buffer& reply, resp::Version version) {
+  habits_.note_undeclared_slot();  // without trials, it waits for all locks from now on
+  refuse_here(reply, version, written_ ? kUndeclaredLockedLate : kUndeclaredLocked);
 }
 
 // ---- other partitions ----

@@ -74,6 +74,7 @@ class ScriptRun final : public scripting::ScriptHost {
   // Returns whether the run will be undone, so that no client sees its errors.
   bool fail_trial();
   // For a command that a span could run.
+  void refuse_for_lock(resp::Buffer& reply, resp::Version version);
   void refuse_here(resp::Buffer& reply, resp::Version version, std::string_view error);
   void enter_busy();
 

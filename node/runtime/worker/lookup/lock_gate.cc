@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "node/base/clock.h"
+#include "node/commands/keys/listing.h"
 #include "node/commands/scripts/scripting.h"
 #include "node/commands/text.h"
 #include "node/runtime/worker/core/exec_plan.h"
@@ -34,6 +35,12 @@ void sort_slots(locks::Request& request) {
 void LockGate::add_command(locks::Request& request, const commands::Caller& caller, const commands::CommandSpec& spec,
                            std::span<const std::string_view> args) {
   request.all |= needs_all_slots(spec, args) || uses_.script_inspector.may_use_undeclared_keys(caller, spec, args);
+  if (const std::optional<commands::Listing> listing = commands::listing_of(caller, spec, args)) {
+    if (listing->slot) return request.slots.push_back(*listing->slot);
+    // A router gives it a connection of its own.
+    request.kind = RequestKind::kCommand;
+    request.surveys = true;
+  }
   if (spec.keys.empty() || spec.where != commands::Where::kOwner || !commands::find_keys(spec, args, key_scratch_)) {
     return;
   }
@@ -73,7 +80,7 @@ locks::Request LockGate::request_of(const commands::Caller& caller, std::span<co
 locks::Verdict LockGate::admit(const locks::Request& request) {
   const bool is_lock = request.kind == RequestKind::kLock || request.kind == RequestKind::kTryLock;
   const auto is_marked = [this](Slot slot) { return node_.locks.is_marked(slot); };
-  const bool asks = is_lock || request.all || std::ranges::any_of(request.slots, is_marked);
+  const bool asks = is_lock || request.all || request.surveys || std::ranges::any_of(request.slots, is_marked);
   if (!asks || !worker_.routes().is_primary) return locks::Verdict::kGo;
   return node_.locks.with([&](locks::LockTable& table) { return table.admit(request, monotonic_now()); });
 }
@@ -111,6 +118,7 @@ bool LockGate::is_locked_against(const commands::Caller& caller, const commands:
   const locks::Request request = request_of(caller, spec, args);
   if (node_.locks.primary_lock() != 0 && !request.only_reads) return true;
   return node_.locks.with([&](const locks::LockTable& table) {
+    if (request.surveys && table.has_open_writes()) return true;
     return std::ranges::any_of(request.slots,
                                [&](Slot s) { return table.holder_of(s) != 0 && table.holder_of(s) != caller.lock; });
   });
