@@ -21,23 +21,24 @@ void append_bulk(std::string& out, std::string_view bytes) {
 
 }  // namespace
 
-std::string encode_answer(const SlotSet& slots, std::span<const std::string> partials) {
+std::string encode_answer(const SlotSet& slots, std::span<const std::string> partials, std::optional<Micros> age) {
   constexpr size_t kMostFraming = 32;
-  size_t bytes = SlotSet::kBytes + kMostFraming;
+  size_t bytes = SlotSet::kBytes + 2 * kMostFraming;
   for (const std::string& partial : partials) bytes += partial.size() + kMostFraming;
-  std::string out = fmt::format("*{}\r\n", 1 + partials.size());
+  std::string out = fmt::format("*{}\r\n", partials.size() + (age ? 2 : 1));
   out.reserve(bytes);
   std::array<uint8_t, SlotSet::kBytes> bitmap{};
   slots.to_bytes(bitmap);
   append_bulk(out, {reinterpret_cast<const char*>(bitmap.data()), bitmap.size()});
   for (const std::string& partial : partials) append_bulk(out, partial);
+  if (age) out += fmt::format(":{}\r\n", age->count());
   return out;
 }
 
-std::optional<std::vector<std::string>> join_answers(std::span<const std::string_view> answers) {
+std::optional<JoinedAnswers> join_answers(std::span<const std::string_view> answers) {
   using Bitmap = std::span<const uint8_t, SlotSet::kBytes>;
   SlotSet covered;
-  std::vector<std::string> partials;
+  JoinedAnswers joined;
   for (const std::string_view answer : answers) {
     resp::Elements parts(answer);
     const std::string_view bitmap = resp::text_of(parts.next());
@@ -45,10 +46,16 @@ std::optional<std::vector<std::string>> join_answers(std::span<const std::string
     const SlotSet slots = SlotSet::from_bytes(Bitmap(reinterpret_cast<const uint8_t*>(bitmap.data()), bitmap.size()));
     if (covered.intersects(slots)) return std::nullopt;
     covered |= slots;
-    while (parts.left() != 0) partials.emplace_back(resp::text_of(parts.next()));
+    while (parts.left() != 0) {
+      if (const std::string_view part = parts.next(); part.starts_with(':')) {
+        joined.least_age = std::min(joined.least_age.value_or(Micros::max()), Micros(resp::integer_of(part)));
+      } else {
+        joined.partials.emplace_back(resp::text_of(part));
+      }
+    }
   }
   if (covered.size() != kSlotCount) return std::nullopt;
-  return partials;
+  return joined;
 }
 
 std::string encode_figures(const IndexFigures& figures) {

@@ -68,11 +68,19 @@ void IndexSet::list_if_linking(Held& held) {
 
 // ---- notes ----
 
-void IndexSet::add_note(const store::KeyRef& key) {
+void IndexSet::note(const store::KeyRef& key, bool is_locked) {
   constexpr size_t kBytesPerNote = 96;
-  if (noted_bytes_ > kMostNotedBytes || notes_.contains(key.bytes)) return;
-  notes_.emplace(key.bytes, Note{key.slot, ++last_note_});
+  if (noted_bytes_ > kMostNotedBytes) return;
+  if (const auto known = notes_.find(key.bytes); known != notes_.end()) {
+    known->second.was_locked |= is_locked;
+    return;
+  }
+  notes_.emplace(key.bytes, Note{key.slot, ++last_note_, is_locked});
   noted_bytes_ += kBytesPerNote + key.bytes.size();
+}
+
+void IndexSet::note_transaction(std::string_view key, TransactionObserver& observer, Instant now) const {
+  by_prefix_.for_each_owner(key, [&](const Held* held) { observer.note(held->index->definition()->name, now); });
 }
 
 bool IndexSet::note_expired_fields(LiveIndex& index, UnixMillis now) {
@@ -122,6 +130,7 @@ Progress IndexSet::apply_notes(const Turn& turn, const std::function<bool()>& ha
     }
     if (turn.room.is_full() && keyspace_->find(key) != nullptr) return Progress::kBlocked;
     by_prefix_.for_each_owner(key.bytes, [&](Held* held) { update(*held, key, turn, LargeDocuments::Source::kWrite); });
+    if (note->second.was_locked) note_transaction(key.bytes, turn.transactions, turn.began);
     note = notes_.erase(note);
     may_go_on = notes_.size() > kMostWaitingNotes || has_time();
   }

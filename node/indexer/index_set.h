@@ -40,10 +40,13 @@ class IndexSet {
   }
 
   // ---- notes ----
-  void note(const store::KeyRef& key) {
-    if (covers(key.bytes)) add_note(key);
+  bool covers(std::string_view key) const {
+    return by_prefix_.any_owner(key, [](const Held* /*held*/) { return true; });
   }
-  bool has_notes() const { return !notes_.empty(); }
+  // An index covers the key. `is_locked`: the write is part of a transaction over several primaries.
+  void note(const store::KeyRef& key, bool is_locked);
+  // For each index that covers the key.
+  void note_transaction(std::string_view key, TransactionObserver& observer, Instant now) const;
   void note_flush() { was_flushed_ = true; }
   // Notes the keys of which an indexed field has expired. Returns whether there were any.
   bool note_expired_fields(LiveIndex& index, UnixMillis now);
@@ -81,6 +84,7 @@ class IndexSet {
   struct Note {
     Slot slot;
     uint64_t number = 0;  // of the key's first change
+    bool was_locked = false;
   };
   struct Held {
     IndexPtr index;
@@ -90,12 +94,7 @@ class IndexSet {
     bool is_linking = false;
   };
 
-  bool covers(std::string_view key) const {
-    return by_prefix_.any_owner(key, [](const Held* /*held*/) { return true; });
-  }
-
   // ---- index_set.cc ----
-  void add_note(const store::KeyRef& key);
   void replace(Held& held, search::DefinitionPtr definition);
   void list_work();
   void list_if_linking(Held& held);

@@ -36,12 +36,16 @@ Progress IndexSet::work_on_large_documents(const Turn& turn, const std::function
 Progress IndexSet::build(size_t budget, const Turn& turn) {
   bool is_blocked = false;
   for (Held* held : building_) {
-    const auto remove = [&](const store::KeyRef& key) { return update(*held, key, turn, LargeDocuments::Source::kBuild); };
+    const auto remove = [&](const store::KeyRef& key) {
+      return update(*held, key, turn, LargeDocuments::Source::kBuild);
+    };
     if (budget != 0 && held->index->is_sweeping()) is_blocked |= !held->index->sweep_step(budget, turn, remove);
   }
   is_blocked |= budget != 0 && scan(budget, turn) == Progress::kBlocked;
-  std::erase_if(building_, [](Held* held) {
+  std::erase_if(building_, [&turn](Held* held) {
     if (held->index->is_building()) return false;
+    // A build takes in transactions without their notes.
+    turn.transactions.note(held->index->definition()->name, turn.began);
     held->claimed_bytes = 0;
     held->gave_up_at.reset();
     return true;

@@ -7,6 +7,15 @@
 
 namespace guccho::indexer {
 
+// Hears when a transaction has changed the documents of an index, so that a query that overlaps it runs again.
+class TransactionObserver {
+ public:
+  virtual void note(std::string_view index, Instant now) = 0;
+
+ protected:
+  ~TransactionObserver() = default;
+};
+
 // Builds and large documents wait apart from each other. Each must ask again after kWait.
 class IndexRoom {
  public:
@@ -23,6 +32,8 @@ struct Turn {
   UnixMillis now{};
   const SlotSet& tentative;  // these slots may hold writes that are still to be undone, so nobody reads their keys
   IndexRoom& room;
+  TransactionObserver& transactions;
+  Instant began{};  // after the worker has taken its partition
 };
 
 }  // namespace guccho::indexer

@@ -21,7 +21,8 @@ class SearchHost {
   virtual void set_unlogged_catalog(search::CatalogPtr catalog) = 0;
   virtual bool has_unlogged_catalog() const = 0;
   // Completes with this shard's answer. The question has the stamp of `catalog`.
-  virtual void answer(const search::Question& question, search::CatalogPtr catalog, Deferred reply_to) = 0;
+  virtual void answer(const search::Question& question, search::CatalogPtr catalog, bool tells_age,
+                      Deferred reply_to) = 0;
 };
 
 }  // namespace guccho::commands

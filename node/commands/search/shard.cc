@@ -84,7 +84,7 @@ void handlers::cluster_search(Context& c) {
   const search::CatalogPtr catalog = c.host.search.catalog();
   // This is routine after each change, so it is no error for the statistics.
   if (question->catalog != catalog->stamp()) return c.reply.simple(search::kOtherCatalog);
-  c.host.search.answer(*question, catalog, c.defer());
+  c.host.search.answer(*question, catalog, c.caller.wants_ages, c.defer());
 }
 
 void drop_indexes_after_flush(Context& c) {

@@ -137,7 +137,7 @@ Procedure Router::procedure_of(JobKind job, const CommandSpec& spec) {
     case JobKind::kBlockingAcross:
       return with_state(procedures::blocking_across, coordinator_);
     case JobKind::kSearch:
-      return with_state(procedures::search_command, catalog_);
+      return [this](Job& search) { return procedures::search_command(search, catalog_, coordinator_); };
     case JobKind::kFanout:
       if (reads_all_keys(spec) && spec.fanout != commands::Fanout::kScanKeys)
         return with_state(procedures::list_at_one_moment, coordinator_);
@@ -360,7 +360,7 @@ void Router::take_exec(Connection& c, std::unique_ptr<ExecJob> job, const Target
   Procedure procedure = with_state(watches_elsewhere ? procedures::exec_watched : procedures::exec, coordinator_);
   if (!job->searches.empty()) {
     procedure = [this, exec = std::move(procedure)](Job& its_job) {
-      return procedures::exec_with_searches(its_job, catalog_, exec);
+      return procedures::exec_with_searches(its_job, catalog_, coordinator_, exec);
     };
   }
   start_exec(procedure, c, c.replies.reserve(), std::move(job), target, c.tracking && c.tracking->remembers());

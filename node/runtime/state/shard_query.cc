@@ -26,8 +26,9 @@ bool ShardQuery::may_begin_scan() const {
   return !partials_.empty();
 }
 
-bool ShardQuery::add(Result<std::string> partial) {
+bool ShardQuery::add(Result<std::string> partial, Times times) {
   const std::lock_guard lock(mutex_);
+  times_ = {std::min(times_.first_scan, times.first_scan), std::max(times_.last_transaction, times.last_transaction)};
   if (partial) {
     results_.hold(results_.held() + partial->capacity());
     partials_.push_back(std::move(*partial));
@@ -39,16 +40,18 @@ bool ShardQuery::add(Result<std::string> partial) {
 }
 
 // The reply is a copy of the results. They are freed before the connection copies it.
-std::optional<std::string> ShardQuery::take_reply() {
+std::optional<std::string> ShardQuery::take_reply(Instant now) {
   if (!error_.empty()) return error_reply(error_);
   const Grant grant = results_.reserve(results_.held());
   if (grant == Grant::kWait) return std::nullopt;
   if (grant == Grant::kRefuse) return error_reply(indexer::kNoRoomForResult);
-  return indexer::encode_answer(order_.slots, std::exchange(partials_, {}));
+  const auto age = std::chrono::floor<Micros>(now - times_.last_transaction);
+  return indexer::encode_answer(order_.slots, std::exchange(partials_, {}),
+                                order_.tells_age ? std::optional(age) : std::nullopt);
 }
 
 void ShardQuery::hand_over_partials() {
-  order_.take_partials(error_.empty() ? std::move(partials_) : std::vector<std::string>());
+  order_.take_partials(error_.empty() ? std::move(partials_) : std::vector<std::string>(), times_);
   results_.release();
 }
 

@@ -52,13 +52,15 @@ void NodeSearch::start(ShardQuery::Order&& order) {
   add_to_workers(node_.workers, std::move(order));
 }
 
-void NodeSearch::answer(const search::Question& question, search::CatalogPtr catalog, commands::Deferred reply_to) {
+void NodeSearch::answer(const search::Question& question, search::CatalogPtr catalog, bool tells_age,
+                        commands::Deferred reply_to) {
   auto order = std::make_unique<ShardQuery::Order>();
   order->memory = std::make_unique<MemoryReservation>(MemoryUse::kQuestion);
   order->command = command_of(question.topic, question.kind);
   order->catalog = catalog->stamp();
   order->deadline = monotonic_now() + question.timeout;
   order->reply_to = reply_to;
+  order->tells_age = tells_age;
   if (start_query(node_.workers, question, *catalog, *order)) return;
   struct Waiting {
     std::unique_ptr<ShardQuery::Order> order;

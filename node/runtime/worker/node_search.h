@@ -6,6 +6,7 @@
 #include "node/commands/search/host.h"
 #include "node/runtime/state/cursors.h"
 #include "node/runtime/state/shard_query.h"
+#include "node/runtime/state/transaction_times.h"
 
 namespace guccho::runtime {
 
@@ -22,13 +23,15 @@ class NodeSearch final : public commands::SearchHost {
   // Grows with each new catalog, and is cheaper to read.
   uint64_t generation() const { return generation_.load(); }
   // On the worker of the asking connection.
-  void answer(const search::Question& question, search::CatalogPtr catalog, commands::Deferred reply_to) override;
+  void answer(const search::Question& question, search::CatalogPtr catalog, bool tells_age,
+              commands::Deferred reply_to) override;
   // The same, for a question that is parsed already.
   void start(ShardQuery::Order&& order);
   // Writers wait while some worker has not indexed the earlier writes.
   bool is_behind() const { return workers_behind_.load(std::memory_order_relaxed) != 0; }
   void count_behind(int workers) { workers_behind_ += workers; }
   Cursors& cursors() { return cursors_; }
+  TransactionTimes& transactions() { return transactions_; }
 
  private:
   NodeState& node_;
@@ -37,6 +40,7 @@ class NodeSearch final : public commands::SearchHost {
   std::atomic<bool> is_unlogged_{false};
   std::atomic<int> workers_behind_{0};
   Cursors cursors_;
+  TransactionTimes transactions_;
 };
 
 }  // namespace guccho::runtime

@@ -73,7 +73,7 @@ struct FakeSearch : SearchHost {
   void set_catalog(search::CatalogPtr next) override { current = std::move(next); }
   void set_unlogged_catalog(search::CatalogPtr next) override { current = std::move(next); }
   bool has_unlogged_catalog() const override { return false; }
-  void answer(const search::Question&, search::CatalogPtr, Deferred) override {}
+  void answer(const search::Question&, search::CatalogPtr, bool, Deferred) override {}
 };
 
 // Two keyspaces, as of a node with two workers: slots are even or odd.

@@ -6,7 +6,7 @@
 
 namespace guccho::runtime::procedures {
 
-Steps exec_with_searches(Job& job, ClusterCatalog& catalog, Procedure exec) {
+Steps exec_with_searches(Job& job, ClusterCatalog& catalog, Coordinator& coordinator, Procedure exec) {
   const std::vector<commands::QueuedSearch>& searches = job.command().exec->searches;
   std::string others = "*0\r\n";
   job.answer_to = [&others](std::string_view answer) { others = answer; };
@@ -24,7 +24,7 @@ Steps exec_with_searches(Job& job, ClusterCatalog& catalog, Procedure exec) {
     job.answer_to = [&reply](std::string_view answer) { reply = answer; };
     JobCommand::Ptr transaction = job.set_command(JobCommand::of(*command.spec, views_of(command), Slot()));
     job.renew_deadline();
-    co_await search_command(job, catalog);
+    co_await search_command(job, catalog, coordinator);
     job.answer_to = nullptr;
     job.set_command(std::move(transaction));
     whole += has_room_for(2 * reply.size() + whole.size()) || whole.size() + reply.size() < SearchJob::kUncheckedBytes

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/runtime/router/forwarding/job.h"
-#include "node/search/catalog/question.h"
+#include "node/runtime/state/shard_query.h"
 
 namespace guccho::runtime {
 
@@ -10,6 +10,6 @@ namespace guccho::runtime {
 bool can_ask_own_shard(const Job& job, const search::Question& question);
 // Leaves `partials` empty after any failure. The caller then asks by the usual way, which waits and repeats.
 Steps ask_own_shard(Job& job, const search::Question& question, search::ParsedQuestion parsed, Instant deadline,
-                    std::vector<std::string>& partials);
+                    std::vector<std::string>& partials, ShardQuery::Times& times);
 
 }  // namespace guccho::runtime

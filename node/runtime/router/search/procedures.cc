@@ -57,10 +57,10 @@ void count_call(SearchJob& search, uint64_t client, uint64_t nanos) {
 
 }  // namespace
 
-Steps search_command(Job& job, ClusterCatalog& catalog) {
+Steps search_command(Job& job, ClusterCatalog& catalog, Coordinator& coordinator) {
   const uint64_t began = nanos_now();
   const uint64_t client = job.client->id;
-  SearchJob search(job, catalog);
+  SearchJob search(job, catalog, coordinator);
   if (job.client->db == Database() || job.command().spec->search == commands::SearchAction::kList) {
     job.outlives_client = job.command().spec->has(commands::kWrite);
     co_await procedure_of(search);

@@ -5,11 +5,11 @@
 
 namespace guccho::runtime::procedures {
 
-Steps search_command(Job& job, ClusterCatalog& catalog);
+Steps search_command(Job& job, ClusterCatalog& catalog, Coordinator& coordinator);
 
 // ---- on_exec.cc ----
 // Runs the transaction by `exec`, and then its FT commands.
-Steps exec_with_searches(Job& job, ClusterCatalog& catalog, Procedure exec);
+Steps exec_with_searches(Job& job, ClusterCatalog& catalog, Coordinator& coordinator, Procedure exec);
 
 // ---- on_indexes.cc ----
 Steps create_index(SearchJob& search);

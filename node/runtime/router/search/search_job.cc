@@ -8,9 +8,11 @@
 #include "node/base/clock.h"
 #include "node/commands/permission.h"
 #include "node/indexer/answers.h"
+#include "node/locks/commit_times.h"
 #include "node/resp/reply_reader.h"
 #include "node/runtime/router/fanout/procedures.h"
 #include "node/runtime/router/search/own_shard.h"
+#include "node/runtime/router/transactions/one_moment.h"
 #include "node/runtime/worker/connection/rights.h"
 #include "node/search/schema/arguments.h"
 
@@ -25,11 +27,12 @@ bool is_params(std::string_view arg) {
 
 }  // namespace
 
-SearchJob::SearchJob(Job& its_job, ClusterCatalog& its_catalog)
+SearchJob::SearchJob(Job& its_job, ClusterCatalog& its_catalog, Coordinator& coordinator)
     : job(its_job),
       catalog(its_catalog),
       library(library_of(*job.client)),
       reply(output, search_protocol(*job.client)),
+      coordinator_(coordinator),
       user_(job.client->user),
       began_(monotonic_now()),
       deadline_(began_ + job.time_left()) {}
@@ -132,7 +135,25 @@ Steps SearchJob::parse(search::Question& question, Answers& answers, Status& par
 
 Steps SearchJob::ask_shards(search::Question question, Answers& answers) {
   began_ = monotonic_now();
-  return collect_answers(std::move(question), answers);
+  if (question.topic != search::Topic::kTagValues) return collect_answers(std::move(question), answers);
+  return collect_at_one_moment([this, question, &answers] { return collect_answers(question, answers); }, answers);
+}
+
+// The deletion of an index's documents needs no such moment.
+Steps SearchJob::collect_at_one_moment(std::function<Steps()> collect, Answers& answers) {
+  const uint64_t before = memory_.held();
+  const auto try_once = [&](bool& is_final) -> Steps {
+    answers = {};
+    memory_.hold(before);
+    first_read_ = Instant::max();
+    has_met_transaction_ = false;
+    co_await collect();
+    is_final = !status || !has_met_transaction_ || job.command().spec->has(commands::kWrite);
+  };
+  bool ignored = false;
+  const procedures::ReadOfAll read{.unlocked = try_once,
+                                   .locked = [&](Attempt& /*attempt*/) { return try_once(ignored); }};
+  co_await procedures::read_at_one_moment(job, coordinator_, read, status);
 }
 
 // An error under the cached catalog counts only after a refresh has confirmed that catalog.
@@ -179,8 +200,15 @@ Steps SearchJob::add_statistics(search::Question& question, const search::Parsed
 Steps SearchJob::ask_with_catalog(search::Question question, const search::ParsedQuestion& parsed,
                                   std::vector<std::string>& partials) {
   const uint64_t before = memory_.held();
+  // The counts of terms only weigh the scores.
+  const bool reads_documents = question.topic == search::Topic::kMatches || question.topic == search::Topic::kTagValues;
   if (status && can_ask_own_shard(job, question)) {
-    co_await ask_own_shard(job, question, parsed, deadline_, partials);
+    ShardQuery::Times times;
+    co_await ask_own_shard(job, question, parsed, deadline_, partials, times);
+    if (reads_documents && !partials.empty()) {
+      first_read_ = std::min(first_read_, times.first_scan);
+      has_met_transaction_ |= times.last_transaction >= first_read_;
+    }
     size_t bytes = 0;
     for (const std::string& partial : partials) bytes += partial.size();
     if (!partials.empty()) co_return memory_.hold(before + bytes);
@@ -195,10 +223,11 @@ Steps SearchJob::ask_with_catalog(search::Question question, const search::Parse
     co_await run_with_room(work);
     if (!status) co_return;
     for (Call& call : shards) {
-      call.purpose = Purpose::kQuestions;
+      call.kind = {.purpose = Purpose::kAgedReads};
       call.alone = true;  // a slow query must not hold up other clients
     }
     job.renew_deadline();
+    const Instant asked = monotonic_now();
     co_await job.at_owners(shards);
     memory_.hold(before);
     status = status_of(job, shards);
@@ -210,7 +239,12 @@ Steps SearchJob::ask_with_catalog(search::Question question, const search::Parse
     }
     if (bytes >= kUncheckedBytes && !has_room_for(bytes)) co_return fail(indexer::kNoRoomForResult);
     if (auto joined = indexer::join_answers(answers)) {
-      partials = std::move(*joined);
+      partials = std::move(joined->partials);
+      if (reads_documents) {
+        first_read_ = std::min(first_read_, asked);
+        const auto duration = std::chrono::ceil<Micros>(monotonic_now() - first_read_);
+        has_met_transaction_ |= joined->least_age && !locks::CommitTimes::precedes_read(joined->least_age, duration);
+      }
       co_return memory_.hold(before + bytes);
     }
     // A slot has changed its owner between two answers.
@@ -272,12 +306,11 @@ Steps SearchJob::run_query(search::Args args, search::QueryKind kind, Cursor& re
     uint64_t missing = 0;
     {
       Answers answers;
-      if (kind == search::QueryKind::kHybridText) {
-        co_await collect_both_sides(args, answers);
-      } else {
-        search::Question question{.kind = kind, .args = {args.begin(), args.end()}};
-        co_await collect_answers(std::move(question), answers);
-      }
+      const std::function<Steps()> collect = [&] {
+        if (kind == search::QueryKind::kHybridText) return collect_both_sides(args, answers);
+        return collect_answers({.kind = kind, .args = {args.begin(), args.end()}}, answers);
+      };
+      co_await collect_at_one_moment(collect, answers);
       memory_.hold(memory_.held() - std::min(expected, memory_.held()));
       if (status) co_await merge(answers, result, missing);
     }

@@ -4,6 +4,7 @@
 #include "node/acl/selector.h"
 #include "node/runtime/router/search/client_library.h"
 #include "node/runtime/router/search/cluster_catalog.h"
+#include "node/runtime/router/transactions/coordinator.h"
 #include "node/search/catalog/question.h"
 
 namespace guccho::runtime {
@@ -16,7 +17,7 @@ class SearchJob {
   // A smaller reply fits into the margin below the memory limit.
   static constexpr size_t kUncheckedBytes = size_t{64} << 10;
 
-  SearchJob(Job& its_job, ClusterCatalog& its_catalog);
+  SearchJob(Job& its_job, ClusterCatalog& its_catalog, Coordinator& coordinator);
 
   // The answers of all workers of all shards.
   struct Answers {
@@ -50,6 +51,7 @@ class SearchJob {
   Steps wait_after(Grant grant, std::string_view refusal);
   Steps parse(search::Question& question, Answers& answers, Status& parsed);
   Steps collect_answers(search::Question question, Answers& answers);
+  Steps collect_at_one_moment(std::function<Steps()> collect, Answers& answers);
   Steps collect_both_sides(search::Args args, Answers& answers);
   Steps merge(Answers& answers, Cursor& result, uint64_t& missing);
   // Leaves `partials` empty if a shard has another catalog.
@@ -57,9 +59,12 @@ class SearchJob {
                          std::vector<std::string>& partials);
   Steps add_statistics(search::Question& question, const search::ParsedQuestion& parsed);
 
+  Coordinator& coordinator_;
   const std::shared_ptr<const acl::User> user_;
   Instant began_;
   Instant deadline_;
+  Instant first_read_ = Instant::max();  // of documents, in this try
+  bool has_met_transaction_ = false;     // in this try, so it may have seen half of one
   MemoryReservation memory_{MemoryUse::kQuery};
   uint64_t request_bytes_ = 0;  // of the parsed query
 };

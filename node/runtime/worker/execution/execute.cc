@@ -6,6 +6,7 @@
 #include "node/base/clock.h"
 #include "node/commands/scripts/scripting.h"
 #include "node/commands/secrets.h"
+#include "node/runtime/worker/core/atomic_unit.h"
 
 namespace guccho::runtime {
 
@@ -90,6 +91,7 @@ bool Executor::execute(const CommandSpec& spec, std::span<const std::string_view
   const uint64_t outer = std::exchange(worker_.running().client, caller.origin());
   has_noted_write_ = false;
   try {
+    const AtomicUnit unit;
     RunningHandler running(spec, caller, out, has_data ? &data : nullptr);
     if (caller.in_exec && must_not_grow(spec, caller)) [[unlikely]] {
       worker_.stats().memory_refusals.add();

@@ -3,6 +3,7 @@
 
 #include "node/base/clock.h"
 #include "node/runtime/worker/connection/rights.h"
+#include "node/runtime/worker/core/atomic_unit.h"
 #include "node/runtime/worker/core/refusal.h"
 
 namespace guccho::runtime {
@@ -86,6 +87,7 @@ void TransactionRunner::run_trial(const ExecJob& job, commands::Caller& caller, 
 void TransactionRunner::run_queue(const ExecJob& job, commands::Caller& caller, commands::Session* session,
                                   resp::Buffer& out) {
   resp::ReplyWriter reply(out, caller.resp);
+  const AtomicUnit unit;
   const size_t count = job.queue.size() - (job.part.wants_copies ? 1 : 0);
   reply.array(count);
   // An import's transaction ends with a checkpoint, which must not vouch for a write that has failed.

@@ -46,6 +46,14 @@ void Searches::note_lost_keys(Slot slot) {
   for (Part& part : parts_) part.has_lost_keys |= part.index && part.query->order().slots.contains(slot);
 }
 
+// The former owner of new slots may have committed just now. CommitTimes tells that for no keys at all.
+Instant Searches::last_transaction(const search::Definition& definition) const {
+  const Instant latest = node_.search.transactions().latest(definition.name);
+  const Instant now = monotonic_now();
+  const std::optional<Micros> of_slots = node_.locks.commit_times.age_for({}, now);
+  return of_slots ? std::max(latest, now - *of_slots) : latest;
+}
+
 void Searches::run_parts() {
   if (parts_.empty()) return;
   uint64_t now = nanos_now();
@@ -68,14 +76,15 @@ Progress Searches::advance(Part& part) {
     part.scan.reset();
     part.memory.release();
     part.replies =
-        part.query->add(progress ? Result<std::string>(std::move(part.result)) : std::unexpected(progress.error()));
+        part.query->add(progress ? Result<std::string>(std::move(part.result)) : std::unexpected(progress.error()),
+                        {part.scan_began, last_transaction(*part.query->order().question.definition)});
     if (!part.replies) return Progress::kDone;
   }
   if (part.query->order().take_partials) {
     node_.workers.post_to(part.query->order().reply_to.worker, [query = part.query] { query->hand_over_partials(); });
     return Progress::kDone;
   }
-  std::optional<std::string> reply = part.query->take_reply();
+  std::optional<std::string> reply = part.query->take_reply(monotonic_now());
   if (!reply) return Progress::kBlocked;
   node_.workers.complete(part.query->order().reply_to, std::move(*reply), Workers::Errors::kUncounted);
   return Progress::kDone;
@@ -128,6 +137,7 @@ Result<Progress> Searches::begin(Part& part) {
 Result<Progress> Searches::scan(Part& part) {
   const ShardQuery::Order& order = part.query->order();
   if (!part.scan && !part.query->may_begin_scan()) return Progress::kBlocked;
+  if (!part.scan) part.scan_began = monotonic_now();
   SlotSet foreign = keyspace_->non_empty_slots();
   (foreign |= tentative_) -= order.slots;
   const std::vector<search::DocumentId> tentative = indexes_.noted_documents(*part.index);

@@ -4,6 +4,8 @@
 #include "node/base/clock.h"
 #include "node/base/log.h"
 #include "node/locks/writes.h"
+#include "node/runtime/state/running_handler.h"
+#include "node/runtime/worker/core/atomic_unit.h"
 
 namespace guccho::runtime {
 
@@ -12,8 +14,15 @@ Searches::~Searches() {
 }
 
 void Searches::before_change(const store::KeyRef& key) {
-  indexes_.note(key);
-  if (indexes_.has_notes()) worker_.partition().needs_keeper.store(true, std::memory_order_relaxed);
+  if (indexes_.covers(key.bytes)) {
+    indexes_.note(key, node_.locks.is_marked(key.slot));
+    worker_.partition().needs_keeper.store(true, std::memory_order_relaxed);
+    // No query reads the copies of a slot that is arriving.
+    const commands::Caller* writer =
+        RunningHandler::innermost() != nullptr ? &RunningHandler::innermost()->caller : nullptr;
+    if (writer != nullptr && !writer->from_primary && AtomicUnit::note_document(key.hash))
+      indexes_.note_transaction(key.bytes, node_.search.transactions(), monotonic_now());
+  }
   if (!parts_.empty() && !has_all_keys_of(key.slot)) note_lost_keys(key.slot);
 }
 
@@ -64,7 +73,9 @@ void Searches::note_unapplied_writes() {
       const commands::CommandSpec* spec = commands::resolve(args);
       if (spec == nullptr || !commands::find_keys(*spec, args, keys)) return;
       for (const commands::KeyPosition& key : keys) {
-        if (const Slot slot = key_slot(args[key.index]); keyspace_->owns(slot)) indexes_.note({slot, args[key.index]});
+        const std::string_view name = args[key.index];
+        if (const Slot slot = key_slot(name); keyspace_->owns(slot) && indexes_.covers(name))
+          indexes_.note({slot, name}, true);
       }
     });
   }
@@ -84,7 +95,7 @@ void Searches::hold_writers(bool holds) {
 void Searches::work_on_indexes() {
   constexpr size_t kBackgroundBudget = 40'000;  // 0.4 ms
   constexpr uint64_t kIndexingNanos = 2'000'000;
-  const indexer::Turn turn{worker_.now(), tentative_, memory_};
+  const indexer::Turn turn{worker_.now(), tentative_, memory_, node_.search.transactions(), monotonic_now()};
   const uint64_t began = nanos_now();
   const auto has_time = [began] { return nanos_now() < began + kIndexingNanos; };
   if (memory_.must_give_way()) indexes_.give_up_largest(turn.now);
@@ -122,8 +133,8 @@ indexer::IndexState Searches::state() const {
 }
 
 bool Searches::is_active() const {
-  return generation_ != node_.search.generation() || holds_writers_ || !parts_.empty() || !arrived_.empty() || !waiting_.empty() ||
-         indexes_.has_work(worker_.now()) ||
+  return generation_ != node_.search.generation() || holds_writers_ || !parts_.empty() || !arrived_.empty() ||
+         !waiting_.empty() || indexes_.has_work(worker_.now()) ||
          (!indexes_.empty() && (keyspace_ != &worker_.databases()[Database()] || is_memory_tight()));
 }
 

@@ -53,6 +53,7 @@ class Searches final : private store::KeyObserver {
     std::unique_ptr<indexer::Scan> scan;
     std::string result;
     uint64_t last_note = 0;  // the query must see the writes up to this note
+    Instant scan_began = Instant::max();
     bool has_lost_keys = false;
     bool replies = false;  // it was the last part to end
     MemoryReservation memory{MemoryUse::kScan};
@@ -76,6 +77,7 @@ class Searches final : private store::KeyObserver {
   Result<search::Progress> step(Part& part);
   Result<search::Progress> begin(Part& part);
   Result<search::Progress> scan(Part& part);
+  Instant last_transaction(const search::Definition& definition) const;
   bool has_all_keys_of(Slot slot) const;
   void note_lost_keys(Slot slot);
 
