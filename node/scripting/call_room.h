@@ -1,8 +1,8 @@
 // Whether the node has room for a script's next command.
 //
 // A script that has written goes on beyond `maxmemory`, and its worker holds all its writes for the log until it ends.
-// So a loop of commands could take any memory. The refused command does not run. The earlier ones stay done and are
-// replicated, as after any other error of a script.
+// So a loop of commands could take any memory. The refused command does not run, and the caller undoes the earlier
+// ones.
 #pragma once
 
 #include <algorithm>
@@ -27,8 +27,8 @@ class CallRoom {
     const size_t logged = log_bytes - std::min(log_bytes, log_bytes_);
     if (std::max(stored_ + logged, bytes) < Heap::kStep) return true;
     // The arguments go into the data, the waiting writes and the log. The log also copies the earlier writes, and their
-    // buffer is copied when it grows.
-    if (!has_room_for(3 * bytes + log_bytes + Heap::kStep)) return false;
+    // buffer is copied when it grows. The margin ends a script before its undo journal lacks room.
+    if (!has_room_for(3 * bytes + log_bytes + kMargin)) return false;
     stored_ = 0;
     log_bytes_ = log_bytes;
     return true;
@@ -37,6 +37,7 @@ class CallRoom {
  private:
   static constexpr size_t kPerArgument = 32;
   static constexpr size_t kPerCommand = 256;
+  static constexpr size_t kMargin = size_t{1} << 20;
 
   size_t stored_ = 0;  // since the last question
   size_t log_bytes_;   // at the last question

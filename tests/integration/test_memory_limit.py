@@ -193,10 +193,14 @@ class NearTheLimit(LimitCase):
         self.assert_within_limit(server)
 
     def test_a_transaction_or_script_cannot_outgrow_the_limit(self):
-        server = self.node()
-        reply = server.ask("EVAL", "for i = 1, 1e6 do redis.call('SET', 'k' .. i, ARGV[1]) end", 0, VALUE[:3000])
-        self.assertRegex(str(reply), "OOM")
-        self.assert_within_limit(server)
+        for workers, size in ((2, 3000), (1, 1000)):
+            server = self.node(io_threads=workers)
+            # No journal can take a flush back.
+            server.call("EVAL", "redis.call('SET', 'k2', 1) redis.call('FLUSHALL') redis.call('SET', 'k1', 'old')", 0)
+            reply = server.ask("EVAL", "for i = 1, 1e7 do redis.call('SET', 'k' .. i, ARGV[1]) end", 0, VALUE[:size])
+            self.assertRegex(str(reply), "OOM")
+            self.assertEqual([server.call("DBSIZE"), server.call("GET", "k1")], [1, b"old"])
+            self.assert_within_limit(server)
 
     @slow
     def test_a_transaction_needs_room_to_run(self):

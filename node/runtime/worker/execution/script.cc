@@ -45,7 +45,8 @@ void ScriptRunner::run_script(commands::Context& c, const ScriptCall& call) {
   const auto run = [&](uint32_t flags, scripting::Habits& habits, const auto& start) {
     const bool is_for_router = c.caller.router && uses_.script_inspector.has_trials();
     const bool may_meet_others = !c.caller.from_primary && !worker_.held().has(worker_.held().all());
-    const bool is_trial = !c.caller.in_exec && (is_for_router || may_meet_others);
+    const bool may_write = !c.caller.from_primary && !call.read_only && (flags & scripting::kNoWrites) == 0;
+    const bool is_trial = !c.caller.in_exec && (is_for_router || may_meet_others || may_write);
     if (is_trial) uses_.trial.begin(LogBatch::Wrap::kIfSeveral, is_for_router);
     ScriptRun script(*this, c, call, flags, habits);
     script_reply_.clear();
@@ -299,6 +300,7 @@ void ScriptRun::call(std::span<const std::string_view> args, resp::Version versi
   if (spec->has(commands::kWrite)) {
     if (busy_ && !busy_->begin_write()) return put_error(reply, version, "ERR " + std::string(busy_->kill_text()));
     written_ = true;
+    if (needs_section(*spec)) uses_.trial.keep_writes();
   }
   if (node_.channels.has_monitors() && (spec->flags & (commands::kSkipMonitor | commands::kAdmin)) == 0)
     uses_.executor.feed_monitors("lua", db_, args, *spec);

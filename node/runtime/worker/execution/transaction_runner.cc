@@ -42,12 +42,11 @@ void TransactionRunner::execute_exec(const ExecJob& job, commands::Caller caller
   caller.may_block = false;
   const auto run = [&] { run_queue(job, caller, session, out); };
   const bool is_for_router = uses_.script_inspector.has_trials(caller) && !job.watch;
-  const HeldPartitions& held = worker_.held();
   if (job.part.is_about_lock()) {
     uses_.owner_steps.execute(job, caller, out, run);
   } else if (job.part) {
     reply.ok();  // the watch holds
-  } else if ((is_for_router || !held.has(held.all())) && has_script(job.queue) && can_be_undone(job.queue)) {
+  } else if (!caller.from_primary && has_script(job.queue) && can_be_undone(job.queue)) {
     run_trial(job, caller, session, out, is_for_router);
     if (worker_.running().must_repeat) return;
   } else {

@@ -29,17 +29,25 @@ void Trial::begin(LogBatch::Wrap wrap, bool is_for_router) {
 }
 
 bool Trial::fail() {
-  has_failed_ |= runs() && is_for_router_ && !tentative_.journal.has_given_up();
+  has_failed_ |= is_for_router_ && can_undo();
   return has_failed_;
 }
 
 bool Trial::fail_for_partitions() {
-  must_repeat_ = has_failed_ = runs() && !tentative_.journal.has_given_up();
+  must_repeat_ = has_failed_ = can_undo();
   return has_failed_;
 }
 
 void Trial::fail_for_memory() {
-  if (!has_failed_ && (tentative_.journal.bytes() != 0 || !tentative_.effects.empty())) has_lacked_memory_ = fail();
+  if (!has_failed_ && (tentative_.journal.bytes() != 0 || !tentative_.effects.empty()))
+    has_lacked_memory_ = has_failed_ = can_undo();
+}
+
+void Trial::keep_writes() {
+  if (!runs()) return;
+  scope_.reset();
+  worker_.running().tentative = nullptr;
+  uses_.executor.commit(tentative_);
 }
 
 bool Trial::end(const commands::Caller& caller) {

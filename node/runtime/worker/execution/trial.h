@@ -1,8 +1,9 @@
-// A *trial* is a run of a script that can be undone. A transaction with scripts is one trial. It has two uses:
+// A *trial* is a run of a script that can be undone. A transaction with scripts is one trial. It has three uses:
 //
 // - The script holds only some partitions. If it needs another one that is busy, it runs again with all of them.
 // - It runs at one of several primaries, without locks, for a client of a router port. If it needs a key that is
 //   elsewhere or locked, the client's router runs it again in a span.
+// - If it runs out of memory, none of its writes stay.
 #pragma once
 
 #include <optional>
@@ -39,6 +40,8 @@ class Trial {
   // A script has run out of memory. If the trial has written, it fails for good: a second run would only hold locks
   // longer.
   void fail_for_memory();
+  // Before a write that no journal can undo, such as FLUSHALL. The trial cannot fail afterwards.
+  void keep_writes();
   // After end(): the client gets OOM.
   bool has_lacked_memory() const { return has_lacked_memory_; }
   bool has_failed() const { return has_failed_; }
@@ -46,6 +49,8 @@ class Trial {
   bool end(const commands::Caller& caller);
 
  private:
+  bool can_undo() const { return runs() && !tentative_.journal.has_given_up(); }
+
   WorkerState& worker_;
   const Uses uses_;
   Tentative tentative_{Tentative::Of::kTrial};
