@@ -63,6 +63,32 @@ TEST(LockQueue, APrimaryLockTakesItsTurnAndIsSharedWithReads) {
   EXPECT_EQ(table->take_woken(), (std::vector{later.waiter, earlier.waiter}));
 }
 
+TEST(LockQueue, ASurveyHoldsNewLocksBackExceptBehindAnEarlierLongOne) {
+  using locks::Verdict;
+  const auto table = std::make_unique<locks::LockTable>();
+  const locks::Request survey{.waiter = {1}, .only_reads = true, .surveys = true};
+  const locks::Request later{.kind = locks::Request::Kind::kLock, .waiter = {2}, .slots = {Slot(2)}};
+  const auto at = [](int millis) { return Instant() + Millis(millis); };
+  table->add(7, {.coordinator = {}, .slots = {Slot(1)}, .since = at(0)});
+  EXPECT_EQ(table->admit(survey, at(0)), Verdict::kGo);
+  table->find(7)->part = 1;
+  for (const locks::Request& request : {survey, later}) EXPECT_EQ(table->admit(request, at(1)), Verdict::kWait);
+  table->tick(at(25));
+  EXPECT_EQ(table->take_woken(), std::vector{later.waiter});
+  EXPECT_EQ(table->admit(later, at(25)), Verdict::kGo);
+  table->add(8, {.coordinator = {}, .slots = {Slot(2)}, .since = at(25), .part = 1});
+  EXPECT_EQ(table->next_with_open_writes(Slot(1)), Slot(2));
+  table->release(7, at(100));
+  table->tick(at(100));
+  const locks::Request last{.kind = locks::Request::Kind::kLock, .waiter = {3}, .slots = {Slot(3)}};
+  EXPECT_EQ(table->admit(last, at(100)), Verdict::kWait);
+  table->release(8, at(101));
+  for (const locks::Request& request : {survey, last}) {
+    EXPECT_EQ(table->take_woken(), std::vector{request.waiter});
+    EXPECT_EQ(table->admit(request, at(101)), Verdict::kGo);
+  }
+}
+
 TEST(CommitTimes, OnlyACommitWithinTheReadCounts) {
   using locks::CommitTimes;
   const auto times = std::make_unique<CommitTimes>();
