@@ -189,7 +189,8 @@ struct Session {
   // Its BLPOP and BZPOPMIN take nothing, and answer when one of their keys exists (CLUSTER ROUTER PEEK).
   bool peeks = false;
   // After a recent commit in their slots, its MGET, EXISTS and TOUCH answer with a map of one pair: the commit's age in
-  // microseconds, and the reply (CLUSTER ROUTER AGES, locks/commit_times.h).
+  // microseconds, and the reply (CLUSTER ROUTER AGES, locks/commit_times.h). Only routers of 0.5.0 send these commands
+  // here. Reads of all keys wait for open writes on such a connection, and tell the age too.
   bool wants_ages = false;
   RoutedClient routed_for;  // for the next command or transaction only
   // The source of a move (CLUSTER IMPORTSLOTS OPEN). It writes to the slots that arrive, and to no others. Its writes

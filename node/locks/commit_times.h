@@ -42,6 +42,12 @@ class CommitTimes {
     for (const std::string_view key : keys) age = std::min(age, age_of(key_slot(key), now));
     return age < kOldestTold ? std::optional(age) : std::nullopt;
   }
+  // The same for all slots. Writers share no further word, so this looks at each slot.
+  std::optional<Micros> age_of_all(Instant now) const {
+    Micros age = kOldestTold;
+    for (Slot slot; slot.value < kSlotCount; ++slot.value) age = std::min(age, age_of(slot, now));
+    return age < kOldestTold ? std::optional(age) : std::nullopt;
+  }
 
   // Whether a write of that age precedes a read that took so long. The margin is for clocks that are being slewed.
   static bool precedes_read(std::optional<Micros> age, Micros duration) {

@@ -28,13 +28,7 @@ std::optional<Slot> ReplicaCommands::next_slot_with_open_writes(Slot after) {
 }
 
 std::optional<Micros> ReplicaCommands::age_of_last_commit() {
-  static const std::vector<std::string_view> key_of_each_slot = [] {
-    std::vector<std::string_view> keys;
-    keys.reserve(kSlotCount);
-    for (Slot slot; slot.value < kSlotCount; ++slot.value) keys.push_back(name_in_slot(slot));
-    return keys;
-  }();
-  return state_.locks.commit_times.age_for(key_of_each_slot, monotonic_now());
+  return state_.locks.commit_times.age_of_all(monotonic_now());
 }
 
 std::vector<std::string> ReplicaCommands::shared_settings() {
