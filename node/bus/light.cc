@@ -12,7 +12,7 @@ namespace {
 using Type = LightFrame::Type;
 
 bool has_text(Type type) {
-  return type == Type::kMessage || type == Type::kShardMessage || type == Type::kSetting;
+  return type == Type::kMessage || type == Type::kShardMessage || type == Type::kEvent || type == Type::kSetting;
 }
 
 }  // namespace
@@ -27,7 +27,7 @@ std::expected<LightFrame, Reject> decode_light(std::string_view bytes) {
   std::memcpy(&head, bytes.data(), sizeof head);
   if (!is_light(bytes)) return std::unexpected(Reject::kBadSignature);
   if (head.total_length.get() != bytes.size()) return std::unexpected(Reject::kBadLength);
-  if (head.type < std::to_underlying(Type::kListen) || head.type > std::to_underlying(Type::kSettingsSummary))
+  if (head.type < std::to_underlying(Type::kListen) || head.type > std::to_underlying(Type::kEventPattern))
     return std::unexpected(Reject::kUnknownType);
   const auto type = static_cast<Type>(head.type);
   const uint64_t number = head.number.get();
@@ -43,6 +43,7 @@ void append_light(std::string& out, const LightFrame& frame) {
   head.total_length.set(static_cast<uint32_t>(sizeof head + frame.name.size() + frame.text.size()));
   head.type = std::to_underlying(frame.type);
   head.number.set(has_text(frame.type) ? frame.name.size() : static_cast<uint64_t>(frame.number));
+  if (out.empty()) out.reserve(head.total_length.get());
   out.append(reinterpret_cast<const char*>(&head), sizeof head).append(frame.name).append(frame.text);
 }
 

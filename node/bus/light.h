@@ -24,7 +24,8 @@ struct LightFrame {
     kPattern = 6,
     kComplete = 7,  // all present subscriptions were sent
     kTooMany = 8,   // the subscriptions that were sent are void, and no further ones follow
-    // From both: `number` messages or changes have arrived on this link.
+    // From both: `number` changes have arrived on this link, or the messages up to that number. The first kind has the
+    // age of the sender's last skip as its `name`.
     kReceipt = 9,
     // From both: a whole message of `number` bytes, as its differences from the last heartbeat (delta.h).
     kDelta = 10,
@@ -34,6 +35,20 @@ struct LightFrame {
     // From both (node/settings/exchange.h).
     kSetting = 13,
     kSettingsSummary = 14,
+    // Release 0.5 lacks the rest. From the node that opened the link: the next frame of its stream has this `number`.
+    // `name` is the stream's ID, and the age of the sender's last skip.
+    kStream = 15,
+    // Frames of a stream, as the two kinds of messages are.
+    kEvent = 16,
+    kLossOfChannel = 17,
+    kLossOfEvents = 18,
+    kLossOfAll = 19,
+    kLapse = 20,    // from its lapse `number` on, the sender does not wait for the nodes in `name`
+    kOwed = 21,     // the receiver was named in that lapse. `name` is the debtor's ID and incarnation
+    kSettled = 22,  // all messages up to the sender's lapse `number` precede this frame
+    // As kChannel and kPattern, for keyspace events.
+    kEventChannel = 23,
+    kEventPattern = 24,
   };
 
   Type type = Type::kReceipt;

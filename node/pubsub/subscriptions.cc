@@ -34,11 +34,13 @@ bool Subscriptions::change(const Topic& topic, int64_t by) {
   return true;
 }
 
-bool Subscriptions::matches(const std::string& digest, std::string_view channel) const {
-  if (cost_ == 0) return false;
+bool Subscriptions::has(const Topic& topic) const {
+  return by_kind_[std::to_underlying(topic.kind)].contains(topic.name);
+}
+
+bool Subscriptions::matches(Topic::Kind kind, std::string_view channel) const {
   const auto fits = [channel](const auto& pattern) { return glob_match(pattern.first, channel); };
-  return by_kind_[std::to_underlying(Topic::Kind::kChannel)].contains(digest) ||
-         std::ranges::any_of(by_kind_[std::to_underlying(Topic::Kind::kPattern)], fits);
+  return std::ranges::any_of(by_kind_[std::to_underlying(kind)], fits);
 }
 
 void Subscriptions::for_each(const std::function<void(const Topic&, int64_t count)>& visit) const {

@@ -15,9 +15,12 @@ namespace guccho::pubsub {
 std::string digest_of(std::string_view channel);
 
 struct Topic {
-  enum class Kind : uint8_t { kChannel, kShardChannel, kPattern };
+  // A client of the router port that may get keyspace events has one of the last two kinds as well.
+  enum class Kind : uint8_t { kChannel, kShardChannel, kPattern, kEventChannel, kEventPattern };
   Kind kind = Kind::kChannel;
   std::string name;  // a digest, or a pattern
+
+  bool is_of_events() const { return kind >= Kind::kEventChannel; }
 };
 
 class Subscriptions {
@@ -27,8 +30,9 @@ class Subscriptions {
 
   // Returns false, and changes nothing, if the count of the topic's subscribers would leave its range.
   [[nodiscard]] bool change(const Topic& topic, int64_t by);
-  // Whether PUBLISH to the channel has a receiver.
-  bool matches(const std::string& digest, std::string_view channel) const;
+  bool has(const Topic& topic) const;
+  // Whether a pattern of that kind fits the channel.
+  bool matches(Topic::Kind kind, std::string_view channel) const;
   size_t cost() const { return cost_; }
   void for_each(const std::function<void(const Topic&, int64_t count)>& visit) const;
 
@@ -36,7 +40,7 @@ class Subscriptions {
   // A hash table would stop the control thread while it grows.
   using Counts = std::map<std::string, uint32_t>;
 
-  std::array<Counts, 3> by_kind_;
+  std::array<Counts, 5> by_kind_;
   size_t cost_ = 0;
 };
 

@@ -21,7 +21,7 @@ guccho_library(guccho_runtime
           worker/upkeep/key_lists.cc worker/borrowed_turn.cc worker/nested_turn.cc worker/node_state.cc worker/worker.cc
           worker/workers.cc
           worker/upkeep/index_memory.cc worker/upkeep/search_parts.cc worker/upkeep/searches.cc worker/node_search.cc
-          worker/replica_gate.cc
+          worker/replica_gate.cc worker/notify/gaps.cc
           accept_thread.cc completeness.cc cluster_commands.cc data.cc diagnostics.cc exclusive.cc exec_requests.cc hand_over.cc host.cc huge_pages.cc
           listener.cc measure.cc memory_keeper.cc node.cc ports.cc outcome_commands.cc replica_commands.cc sessions.cc settings.cc
           lock_commands.cc set_aside_commands.cc shutdown.cc single_job.cc site.cc users.cc

@@ -5,6 +5,7 @@ import time
 
 from integration.lib.marks import slow
 from integration.lib.router import RouterCase
+from integration.lib.slots import slot_of
 from integration.lib.spans import A, B, transaction
 from integration.lib.wait import until
 
@@ -139,6 +140,15 @@ class Counts(MessagesCase):
         self.assertEqual(self.raw(replica).call("PUBLISH", "news", "last"), 1)
         until(lambda: subscribers[0].read()[2] == b"last", 10, "the message arrives")
 
+    @slow
+    def test_shard_subscribers_on_a_replicas_cluster_port_count(self):
+        self.start(replicas=1)
+        self.wait_informed(self.servers[1])
+        with self.nodes.replicas_of(self.nodes.owner_of(slot_of(B)))[0].connect() as subscriber:
+            subscriber.call("SSUBSCRIBE", B)
+            self.assertEqual(self.counts("SPUBLISH", B), {1})
+            self.assertEqual([subscriber.read()[0] for _ in range(3)], [b"smessage"] * 3)
+
     def test_a_node_with_too_many_channels_gets_all_messages(self):
         self.start(memory_limit="64mb")
         subscriber = self.raw(self.servers[1])
@@ -151,19 +161,69 @@ class Counts(MessagesCase):
 
 
 class NoSilentLoss(MessagesCase):
-    def test_a_relay_asks_again_after_a_refusal(self):
-        self.start()
-        subscriber = self.subscriber(self.servers[0], "SSUBSCRIBE", A)
-        for server in self.servers[1:]:
-            server.call("ACL", "SETUSER", "default", "-ssubscribe")
-        subscriber.call("SSUBSCRIBE", B)
-        for server in self.servers[1:]:
-            server.call("ACL", "SETUSER", "default", "+ssubscribe")
+    def subscribers_of_all_kinds(self, server, key):
+        return [self.subscriber(server, *command)
+                for command in (("SUBSCRIBE", "news"), ("SSUBSCRIBE", key), ("SUBSCRIBE", f"__keyspace@0__:{key}"))]
 
-        def arrives():
-            self.client.call("SPUBLISH", B, "late")
-            return subscriber.call("PING")[0] == b"smessage"
-        until(arrives, 10, "a message arrives")
+    def send_all_kinds(self, key, client=None):
+        replies = (client or self.client).pipeline([("PUBLISH", "news", "set"), ("SPUBLISH", key, "set"), ("SET", key, 1)])
+        self.assertEqual(replies[2], "OK")
+
+    def expect_messages(self, subscribers, count=1):
+        for subscriber in subscribers:
+            self.assertEqual([subscriber.read()[2] for _ in range(count)], [b"set"] * count)
+            self.assertEqual(subscriber.call("PING"), [b"pong", b""])
+
+    def freeze_until_unlinked(self, frozen, sender):
+        name = frozen.call("CLUSTER", "MYID")
+        frozen.freeze()
+        until(lambda: any(line.startswith(name) and b"fail" in line for line in sender.call("CLUSTER", "NODES").splitlines()),
+              20, "the sender gives the frozen node up")
+
+    @slow
+    def test_a_short_break_is_bridged_and_a_gap_closes_the_subscribers(self):
+        self.start(replicas=1, notify_keyspace_events="K$", cluster_node_timeout=1000, memory_limit="256mb")
+        frozen = self.servers[4]
+        subscribers = self.subscribers_of_all_kinds(frozen, A)
+        self.freeze_until_unlinked(frozen, self.servers[0])
+        for _ in range(20):
+            self.send_all_kinds(A)
+        frozen.thaw()
+        self.expect_messages(subscribers, 20)
+        self.nodes.wait_healthy()
+        self.freeze_until_unlinked(frozen, self.servers[0])
+        self.client.call("PUBLISH", "news", "x" * 1_000_000)
+        self.send_all_kinds(A)
+        frozen.thaw()
+        self.assertEqual([subscriber.read_to_end() for subscriber in subscribers], [b""] * 3)
+
+    @slow
+    def test_a_message_that_ends_with_its_sender_closes_the_subscriber(self):
+        self.start(replicas=1, cluster_node_timeout=1000)
+        sender, frozen = self.servers[3:5]
+        subscriber = self.subscriber(frozen, "SUBSCRIBE", "news")
+        self.freeze_until_unlinked(frozen, sender)
+        self.raw(sender).call("PUBLISH", "news", "answered")
+        sender.kill()
+        frozen.thaw()
+        self.assertEqual(subscriber.read_to_end(), b"")
+
+    @slow
+    def test_a_primarys_end_closes_only_the_subscribers_of_its_events_and_a_handover_none(self):
+        self.start(replicas=1, notify_keyspace_events="K$")
+        owner = self.nodes.owner_of(slot_of(B))
+        near, far = self.subscribers_of_all_kinds(self.servers[0], A), self.subscribers_of_all_kinds(self.servers[0], B)
+        owner.terminate()
+        owner.restart()
+        self.nodes.wait_healthy()
+        self.send_all_kinds(B)
+        self.expect_messages([near[0], *far])
+        self.nodes.owner_of(slot_of(B)).kill()
+        self.assertEqual(far.pop().read_to_end(), b"")
+        for key in (A, B):
+            self.send_all_kinds(key)
+        self.expect_messages([near[0], far[0]], 2)
+        self.expect_messages([*near[1:], far[1]])
 
     def test_a_shard_message_over_the_limit_closes_only_its_subscribers(self):
         self.start()
@@ -202,7 +262,7 @@ class NoSilentLoss(MessagesCase):
 class Reach(MessagesCase):
     def test_a_dead_node_makes_a_relay_send_no_more_to_the_others(self):
         self.start(replicas=1)
-        self.subscriber(self.servers[0], "SSUBSCRIBE", B)
+        self.raw(self.servers[0], protocol=3).call("CLIENT", "TRACKING", "ON")
         self.servers[5].kill()
         before, began = self.pings(self.servers[1]), time.monotonic()
         time.sleep(1)

@@ -89,7 +89,6 @@ void Control::stop() {
   stopping_.store(true);
   wakeup_.notify();
   thread_.join();
-  publisher_->stop();
   for (auto& [id, done] : waiting_)
     done(cluster::refuse(cluster::Refusal::Kind::kStopping, "ERR The node is shutting down"), false);
   waiting_.clear();
@@ -364,7 +363,8 @@ struct Control::Performer {
     if (c.node_.state().fence.set_lease(e.until)) c.node_.state().workers.wake_all();
   }
   void operator()(const cluster::DeliverPublish& e) {
-    c.node_.state().channels.deliver_from_cluster(e.sharded, e.channel, e.message);
+    c.node_.state().channels.deliver_from_cluster(
+        {e.sharded ? pubsub::Message::Kind::kShard : pubsub::Message::Kind::kPlain, e.channel, e.message}, false);
   }
   void operator()(const cluster::UseLightFrames& e) { c.publisher_->open(e.link); }
   void operator()(const cluster::LogLine& e) {

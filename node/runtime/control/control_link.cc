@@ -152,6 +152,7 @@ void Control::Link::take_whole(std::string_view bytes) {
   if (peer_.is_null()) framer_.lift_limit();
   control_.links_changed_ |= std::exchange(peer_, message->header.sender) != message->header.sender;
   peer_expands_ |= cluster::sender_version(message->header).is_guccho();
+  if (!is_bare) control_.publisher_->hear(*this, header);
   control_.step(cluster::MessageReceived{.link = id_,
                                          .message = std::make_shared<bus::Message>(std::move(*message)),
                                          .remote_ip = remote_ip_,

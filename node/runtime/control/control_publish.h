@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 #include "node/pubsub/exchange.h"
@@ -24,10 +25,10 @@ class Control::Publisher final : private pubsub::Host {
   void end_turn();
   // For the core, each tick.
   cluster::LightMessages take_report();
-  // No reply waits for a peer any more.
-  void stop();
 
   // ---- links ----
+  // Before the core gets the message.
+  void hear(const Link& link, const bus::Header& header);
   void open(cluster::LinkId link);
   void close(cluster::LinkId link);
   void note_connected() { has_news_ = true; }
@@ -40,7 +41,11 @@ class Control::Publisher final : private pubsub::Host {
 
  private:
   void transmit(pubsub::Link link, std::string_view bytes) override;
-  void deliver(pubsub::Link link, const pubsub::Message& message) override;
+  bool is_congested(pubsub::Link link) const override;
+  bool leads_into_shard(pubsub::Link link) const override;
+  void deliver(const pubsub::Process& from, const pubsub::Message& message) override;
+  void close_subscribers(const pubsub::Gap& gap) override;
+  Instant last_skip() const override { return outbox_.last_skip(); }
   void count(const pubsub::Topic& topic, int64_t by) override;
 
   bool is_suspected(const Link& link) const;
@@ -49,7 +54,9 @@ class Control::Publisher final : private pubsub::Host {
   bool has_whole_links() const;
   bool lacks_links() const;
   bool is_member(const NodeId& peer) const;
+  void follow_view();
   void review_members();
+  void publish(BusOutbox::Message message, bool needs_core);
   void queue(Link& link, std::string_view bytes);
   void take_changes();
   void publish_batch();
@@ -60,6 +67,14 @@ class Control::Publisher final : private pubsub::Host {
   NodeState& state_;
   BusOutbox& outbox_ = state_.bus_outbox;
   pubsub::Exchange exchange_{*this};
+  std::shared_ptr<const cluster::View> view_;
+  // What the exchange has of that view.
+  std::vector<pubsub::Member> members_;
+  pubsub::Limits limits_;
+  bool is_cut_off_ = false;
+  bool has_lost_link_ = false;                               // so it may have a stranger to forget
+  std::unordered_map<uint64_t, pubsub::Process> answering_;  // by outbound link
+  BusOutbox::Knowledge knowledge_;
   std::vector<uint64_t> filled_;  // links that have got bytes in this turn
   size_t batch_bytes_ = 0;
   bool has_input_ = false;   // a frame has come since end_input()

@@ -1,11 +1,15 @@
 // The two queues. Each wakes the control thread at most once until that thread has emptied it.
 #include "node/runtime/state/bus_outbox.h"
 
+#include <algorithm>
+
+#include "node/base/memory_limit.h"
+
 namespace guccho::runtime {
 namespace {
 
-size_t size_of(const cluster::PublishToCluster& message) {
-  return sizeof(BusOutbox::Message) + message.channel.size() + message.message.size();
+size_t size_of(const BusOutbox::Message& message) {
+  return sizeof message + message.channel.size() + message.text.size();
 }
 
 bool advance(std::atomic<pubsub::Ticket>& confirmed, pubsub::Ticket ticket) {
@@ -16,12 +20,22 @@ bool advance(std::atomic<pubsub::Ticket>& confirmed, pubsub::Ticket ticket) {
 
 }  // namespace
 
-pubsub::Ticket BusOutbox::push(cluster::PublishToCluster message) {
+size_t room_for_pubsub() {
+  constexpr uint64_t kMostBytes = uint64_t{128} << 20;
+  return memory_limit() != 0 ? std::min(kMostBytes, memory_limit() / 32) : kMostBytes;
+}
+
+pubsub::Ticket BusOutbox::push(Message message) {
+  using enum pubsub::Message::Kind;
   std::unique_lock lock(mutex_);
   const bool is_first = messages_.empty();
-  const pubsub::Ticket ticket = ++last_message_;
+  if (message.kind == kEvent && is_overfull() && bytes_.load() >= room_for_pubsub()) {
+    if (messages_.back().kind == kLossOfEvents) return last_message_;
+    message = {.kind = kLossOfEvents};
+  }
+  const pubsub::Ticket ticket = message.ticket = ++last_message_;
   bytes_ += size_of(message);
-  messages_.push_back({std::move(message), ticket});
+  messages_.push_back(std::move(message));
   lock.unlock();
   if (is_first) wakeup_.notify();
   return ticket;
@@ -32,27 +46,35 @@ std::optional<BusOutbox::Message> BusOutbox::pop() {
   if (messages_.empty()) return std::nullopt;
   Message first = std::move(messages_.front());
   messages_.pop_front();
-  was_full_ |= bytes_.fetch_sub(size_of(first.content)) >= kFullBytes;
+  was_full_ |= bytes_.fetch_sub(size_of(first)) >= kFullBytes;
   return first;
 }
 
-pubsub::Ticket BusOutbox::push(pubsub::Topic topic, int64_t by) {
+BusOutbox::ChangeTicket BusOutbox::push_change(Change change) {
   std::unique_lock lock(mutex_);
-  const pubsub::Ticket ticket = ++last_change_;
-  changes_.push_back({std::move(topic), by, ticket});
+  const pubsub::Ticket ticket = change.ticket = ++last_change_;
+  changes_.push_back(std::move(change));
   const bool is_awaited = has_listeners_.load();
   // Changes that nobody awaits are left for the thread's next turn.
   const bool wakes =
       (is_awaited || changes_.size() >= kMostLeftChanges) && !std::exchange(are_changes_announced_, true);
   lock.unlock();
   if (wakes) wakeup_.notify();
-  return is_awaited ? ticket : 0;
+  return {ticket, is_awaited};
 }
 
 std::vector<BusOutbox::Change> BusOutbox::take_changes() {
   const std::lock_guard lock(mutex_);
   are_changes_announced_ = false;
   return std::exchange(changes_, {});
+}
+
+void BusOutbox::set_knowledge(const Knowledge& knowledge) {
+  lacks_links_.store(knowledge.lacks_links);
+  lacks_counts_.store(knowledge.lacks_counts);
+  is_cut_off_.store(knowledge.is_cut_off);
+  informed_until_.store(knowledge.of_subscribers);
+  knows_events_until_.store(knowledge.of_events);
 }
 
 bool BusOutbox::confirm(const BusTickets& tickets) {

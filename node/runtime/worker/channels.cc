@@ -48,17 +48,26 @@ uint64_t Channels::receivers(std::string_view channel) {
   return DirectoryReader(node_.directory).receivers(false, channel, workers);
 }
 
-void Channels::deliver_from_cluster(bool sharded, std::string_view channel, std::string_view message) {
+void Channels::deliver_from_cluster(const pubsub::Message& message, bool is_numbered) {
+  const bool sharded = message.kind == pubsub::Message::Kind::kShard;
   std::vector<uint16_t> receivers;
-  subscribers_.receivers(sharded, channel, receivers);
+  subscribers_.receivers(sharded, message.channel, receivers);
   if (receivers.empty()) return;
   std::ranges::sort(receivers);
   const auto repeated = std::ranges::unique(receivers);
   receivers.erase(repeated.begin(), repeated.end());
   using Origin = PublishedMessage::Origin;
-  const auto shared = std::make_shared<const PublishedMessage>(PublishedMessage{
-      sharded ? Origin::kCopy : Origin::kBroadcast, sharded, std::string(channel), std::string(message)});
+  Origin origin = sharded && !is_numbered ? Origin::kCopy : Origin::kBroadcast;
+  if (message.kind == pubsub::Message::Kind::kEvent) origin = Origin::kFarEvent;
+  const auto shared = std::make_shared<const PublishedMessage>(
+      PublishedMessage{origin, sharded, std::string(message.channel), std::string(message.text)});
   for (const uint16_t w : receivers) node_.workers.at(w).mailbox().post(shared);
+}
+
+void Channels::close_subscribers(const pubsub::Gap& gap) {
+  const auto shared =
+      std::make_shared<const PublishedMessage>(PublishedMessage{.gap = std::make_unique<pubsub::Gap>(gap)});
+  for (const auto& worker : node_.workers.all()) worker->mailbox().post(shared);
 }
 
 // ---- client-side caching ----

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "node/commands/host.h"
+#include "node/pubsub/host.h"
 #include "node/runtime/worker/core/pubsub.h"
 
 namespace guccho::runtime {
@@ -33,8 +34,9 @@ class Channels final : public commands::MessagesHost {
 
   bool has_monitors() const { return monitors_.load(std::memory_order_relaxed) > 0; }
   void feed_monitors(const std::string& line);
-  // A message of another node, to our subscribers. The control thread.
-  void deliver_from_cluster(bool sharded, std::string_view channel, std::string_view message);
+  // The control thread. `is_numbered`: no relay takes the shard messages of its sender.
+  void deliver_from_cluster(const pubsub::Message& message, bool is_numbered);
+  void close_subscribers(const pubsub::Gap& gap);
 
  private:
   NodeState& node_;

@@ -120,6 +120,7 @@ class NodeState {
   // The subscribers of all other nodes, as those of one worker. A channel's name is its digest
   // (pubsub/subscriptions.h).
   SubscriptionDirectory remote_directory{1};
+  SubscriptionDirectory remote_event_directory{1};  // those of them who get this node's keyspace events
   Channels channels{*this};
   oplog::ReplicationLog log;
   oplog::LogHistory log_history{log};

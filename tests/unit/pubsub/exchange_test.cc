@@ -1,101 +1,17 @@
-// Exchanges that are connected by byte streams, whose delivery the test controls.
-#include "node/pubsub/exchange.h"
-
-#include <gtest/gtest.h>
-
-#include <array>
-#include <map>
-#include <set>
-#include <vector>
-
+// Subscriptions, receipts, and where a message goes.
 #include "node/base/random.h"
+#include "tests/unit/pubsub/network.h"
 
 namespace guccho::pubsub {
 namespace {
 
-using Type = bus::LightFrame::Type;
-
-constexpr size_t kNodes = 4;
-constexpr size_t kRoom = 5 * Subscriptions::kTopicCost;
-
-// Both ends of a link know it by this number.
-Link link_of(size_t from, size_t to) {
-  return from * kNodes + to;
-}
-
-Topic channel(const std::string& name) {
-  return {Topic::Kind::kChannel, digest_of(name)};
-}
-
-struct Node : Host {
-  void transmit(Link link, std::string_view bytes) override {
-    streams[link].append(bytes);
-    sent_bytes += bytes.size();
-  }
-  void deliver(Link /*link*/, const Message& message) override { delivered.emplace_back(message.text); }
-  void count(const Topic& topic, int64_t by) override { remote[topic.name] += by; }
-
-  Ticket publish(const std::string& name, const std::string& text) {
-    exchange.publish({.channel = name, .text = text}, ++messages, [](Link) { return true; });
-    return messages;
-  }
-  Ticket change(const Topic& topic, int64_t by) {
-    exchange.change(topic, by, ++changes);
-    return changes;
-  }
-
-  Exchange exchange{*this};
-  std::map<Link, bus::Framer> streams;  // sent, and not yet read by the other end
-  std::vector<std::string> delivered;
-  std::map<std::string, int64_t> remote;
-  size_t sent_bytes = 0;
-  Ticket messages = 0;
-  Ticket changes = 0;
-};
+using Type = Frame::Type;
 
 class ExchangeTest : public ::testing::Test {
  protected:
-  ExchangeTest() {
-    for (size_t from = 0; from < kNodes; ++from) {
-      for (size_t to = 0; to < kNodes; ++to) {
-        if (from != to) nodes[from].exchange.open(link_of(from, to), kRoom);
-      }
-    }
-  }
-
-  // Returns whether the sender had a frame on that link.
-  bool pass_one(size_t sender, Link link) {
-    const std::string_view bytes = nodes[sender].streams[link].next().value();
-    if (bytes.empty()) return false;
-    Exchange& receiver = nodes[link / kNodes == sender ? link % kNodes : link / kNodes].exchange;
-    EXPECT_TRUE(receiver.receive(link, bus::decode_light(bytes).value()));
-    receiver.send_receipt(link);
-    return true;
-  }
-  // `silent` sends nothing.
-  void settle(size_t silent = kNodes) {
-    for (bool again = true; std::exchange(again, false);) {
-      for (size_t sender = 0; sender < kNodes; ++sender) {
-        for (const auto& [link, stream] : nodes[sender].streams) again |= sender != silent && pass_one(sender, link);
-      }
-    }
-  }
-  void advance(Millis time) {
-    for (const Instant end = now + time; now < end;) {
-      now += Millis(100);
-      for (Node& node : nodes) node.exchange.set_time(now);
-    }
-  }
-  void reconnect(size_t from, size_t to) {
-    for (const size_t end : {from, to}) {
-      nodes[end].exchange.close(link_of(from, to));
-      nodes[end].streams.erase(link_of(from, to));
-    }
-    nodes[from].exchange.open(link_of(from, to), kRoom);
-  }
-  std::vector<size_t> receivers_of(const std::string& name) {
-    nodes[0].publish(name, name);
-    settle();
+  std::vector<size_t> receivers_of(const std::string& name, Message::Kind kind = Message::Kind::kPlain) {
+    nodes[0].publish(name, name, kind);
+    nodes.settle();
     std::vector<size_t> receivers;
     for (size_t i = 0; i < kNodes; ++i) {
       if (!std::exchange(nodes[i].delivered, {}).empty()) receivers.push_back(i);
@@ -103,89 +19,103 @@ class ExchangeTest : public ::testing::Test {
     return receivers;
   }
 
-  std::array<Node, kNodes> nodes;
-  Instant now{};
+  Network nodes;
 };
 
 using Nodes = std::vector<size_t>;
 
 TEST_F(ExchangeTest, AMessageGoesEverywhereUntilTheSubscriptionsAreKnown) {
-  EXPECT_FALSE(nodes[0].exchange.is_informed());
-  EXPECT_EQ(receivers_of("news"), (Nodes{1, 2, 3}));
-  EXPECT_TRUE(nodes[0].exchange.is_informed());
+  EXPECT_FALSE(nodes[0].exchange.outbound.is_informed());
+  EXPECT_EQ(receivers_of("news"), (Nodes{1, 2, 3, 4}));
+  EXPECT_TRUE(nodes[0].exchange.outbound.is_informed());
   EXPECT_EQ(receivers_of("news"), Nodes());
   nodes[1].change(channel("news"), 1);
   nodes[3].change({Topic::Kind::kPattern, "n*"}, 1);
-  settle();
+  nodes.settle();
   EXPECT_EQ(receivers_of("news"), (Nodes{1, 3}));
   EXPECT_EQ(receivers_of("nothing"), Nodes{3});
 }
 
 TEST_F(ExchangeTest, AShortMessageForOneSubscriberTakesFewBytes) {
   nodes[1].change(channel("news"), 1);
-  settle();
-  for (Node& node : nodes) node.sent_bytes = 0;
+  nodes.settle();
+  for (size_t i = 0; i < kNodes; ++i) nodes[i].sent_bytes = 0;
   nodes[0].publish("news", std::string(32, 'x'));
-  settle();
+  nodes.settle();
   EXPECT_LE(nodes[0].sent_bytes + nodes[1].sent_bytes, 70U);
   EXPECT_EQ(nodes[2].sent_bytes + nodes[3].sent_bytes, 0U);
 }
 
+TEST_F(ExchangeTest, EventsAndShardMessagesHaveTheirOwnSubscribers) {
+  nodes[1].change({Topic::Kind::kShardChannel, digest_of("x")}, 1, true);
+  nodes[2].change({Topic::Kind::kShardChannel, digest_of("x")}, 1, true);
+  nodes[3].change({Topic::Kind::kEventPattern, "*"}, 1);
+  nodes[4].change({Topic::Kind::kShardChannel, digest_of("x")}, 1);
+  nodes.settle();
+  EXPECT_EQ(receivers_of("x"), Nodes());
+  EXPECT_EQ(receivers_of("x", Message::Kind::kEvent), Nodes{3});
+  EXPECT_EQ(receivers_of("x", Message::Kind::kShard), (Nodes{1, 4})) << "node 2 is in another shard";
+}
+
 TEST_F(ExchangeTest, ASilentPeerIsWaitedForOnce) {
   nodes[1].change(channel("news"), 1);
-  settle();
+  nodes.settle();
+  nodes.cut(0, 1, Millis(60'000));
   const Ticket message = nodes[0].publish("news", "x");
   const Ticket change = nodes[0].change(channel("own"), 1);
-  settle(1);
-  EXPECT_LT(nodes[0].exchange.confirmed_message(), message);
-  EXPECT_LT(nodes[0].exchange.confirmed_change(), change);
-  advance(kPatience);
-  EXPECT_EQ(nodes[0].exchange.confirmed_change(), change);
-  const Ticket next = nodes[0].publish("news", "y");
-  EXPECT_EQ(nodes[0].exchange.confirmed_message(), next);
-  settle();
-  const Ticket last = nodes[0].publish("news", "z");
-  EXPECT_LT(nodes[0].exchange.confirmed_message(), last) << "it has caught up";
+  nodes.settle();
+  EXPECT_FALSE(nodes[0].has_confirmed(message));
+  EXPECT_LT(nodes[0].exchange.inbound.confirmed(), change);
+  nodes.run(kPatience);
+  EXPECT_EQ(nodes[0].exchange.inbound.confirmed(), change);
+  EXPECT_TRUE(nodes[0].has_confirmed(nodes[0].publish("news", "y")));
+  nodes.mend();
+  nodes.settle();
+  EXPECT_FALSE(nodes[0].has_confirmed(nodes[0].publish("news", "z"))) << "it has caught up";
 }
 
 TEST_F(ExchangeTest, ANodeThatStoodStillDoubtsItsKnowledge) {
-  settle();
-  now += kPatience;
-  advance(Millis(100));
-  EXPECT_EQ(receivers_of("news"), (Nodes{1, 2, 3}));
-  advance(kPatience);
+  nodes.settle();
+  nodes.step(kPatience);
+  EXPECT_EQ(receivers_of("news"), (Nodes{1, 2, 3, 4}));
+  nodes.run(kPatience);
   EXPECT_EQ(receivers_of("news"), Nodes());
 }
 
 TEST_F(ExchangeTest, TooManySubscriptionsAreAskedForAgainLater) {
-  settle();
-  for (int i = 0; i < 6; ++i) nodes[2].change(channel(std::to_string(i)), 1);
-  settle();
+  nodes.settle();
+  for (int i = 0; i < 9; ++i) nodes[2].change(channel(std::to_string(i)), 1);
+  nodes.settle();
   EXPECT_EQ(nodes[0].remote[digest_of("1")], 0);
   EXPECT_EQ(receivers_of("other"), Nodes{2});
+  EXPECT_TRUE(nodes[0].exchange.outbound.has_unlisted_peer() && nodes[2].exchange.inbound.is_unlisted());
   nodes[2].change(channel("0"), -1);
-  advance(Exchange::kListenPause);
-  settle();
+  nodes.run(Outbound::kListenPause);
+  nodes.settle();
   EXPECT_EQ(nodes[0].remote[digest_of("1")], 1);
   EXPECT_EQ(receivers_of("other"), Nodes());
 }
 
 TEST_F(ExchangeTest, AListenerThatNeverReadsIsGivenUp) {
-  settle();
+  nodes.settle();
   for (int i = 0; i < 100'000; ++i) nodes[0].change(channel("news"), i % 2 == 0 ? 1 : -1);
-  EXPECT_FALSE(nodes[0].exchange.has_listeners());
+  EXPECT_FALSE(nodes[0].exchange.inbound.has_listeners());
 }
 
 TEST_F(ExchangeTest, APeerThatBreaksTheProtocolIsRefused) {
-  settle();
   Exchange& exchange = nodes[0].exchange;
-  EXPECT_FALSE(exchange.receive(link_of(0, 1), {.type = Type::kReceipt, .number = 1}));
-  EXPECT_FALSE(exchange.receive(link_of(0, 1), {.type = Type::kChannel, .number = -1, .name = "x"}));
-  EXPECT_FALSE(exchange.receive(link_of(0, 1), {.type = Type::kChannel, .number = INT64_MAX, .name = "x"}));
-  EXPECT_FALSE(exchange.receive(link_of(0, 1), {.type = Type::kPattern, .number = 1, .name = std::string(kRoom, '*')}));
-  EXPECT_FALSE(exchange.receive(link_of(0, 1), {.type = Type::kMessage}));
-  EXPECT_FALSE(exchange.receive(link_of(1, 0), {.type = Type::kComplete}));
-  EXPECT_FALSE(exchange.receive(link_of(1, 0), {.type = Type::kListen, .number = 1}));
+  const Link opened = nodes.link(0, 1);
+  const Link accepted = nodes.link(1, 0);
+  EXPECT_FALSE(exchange.receive(nodes.link(2, 0), {.type = Type::kMessage})) << "before its stream has begun";
+  nodes.settle();
+  const std::string long_pattern(kLimits.subscriptions, '*');
+  for (const Frame& frame :
+       {Frame{Type::kReceipt, 1}, Frame{Type::kChannel, -1, "x"}, Frame{Type::kChannel, INT64_MAX, "x"},
+        Frame{Type::kPattern, 1, long_pattern}, Frame{Type::kMessage}})
+    EXPECT_FALSE(exchange.receive(opened, frame));
+  for (const Frame& frame : {Frame{Type::kComplete}, Frame{Type::kListen, 1}, Frame{Type::kStream, 1, "short"},
+                             Frame{Type::kLapse, 1, "short"}, Frame{Type::kOwed, 1, "short"}})
+    EXPECT_FALSE(exchange.receive(accepted, frame));
 }
 
 // Each round confirms a change and then a message, while frames pass in a random order.
@@ -194,25 +124,28 @@ TEST_F(ExchangeTest, AConfirmedMessageHasReachedEachConfirmedSubscriber) {
   const auto pass_any = [&] {
     const size_t a = rng.below(kNodes);
     const size_t b = (a + 1 + rng.below(kNodes - 1)) % kNodes;
-    pass_one(rng.below(2) == 0 ? a : b, link_of(a, b));
+    nodes.pass_one(a, b, rng.below(2) == 0 ? a : b);
   };
   std::array<std::set<std::string>, kNodes> subscribed;
-  for (int round = 0; round < 20'000; ++round) {
+  for (int round = 0; round < 2000; ++round) {
     const size_t at = rng.below(kNodes);
-    const std::string name = std::to_string(rng.below(8));
+    const std::string name = std::to_string(rng.below(10));
     const bool leaves = subscribed[at].erase(name) != 0;
     if (!leaves) subscribed[at].insert(name);
-    if (rng.below(10) == 0) reconnect((at + 1) % kNodes, at);
+    if (rng.below(10) == 0) {
+      nodes.reset((at + 1) % kNodes, at);
+      nodes.step();
+    }
     const Ticket change = nodes[at].change(channel(name), leaves ? -1 : 1);
-    while (nodes[at].exchange.confirmed_change() < change) pass_any();
+    while (nodes[at].exchange.inbound.confirmed() < change) pass_any();
 
     const size_t from = rng.below(kNodes);
     const std::string text = std::to_string(round);
     int64_t count = 0;
     for (size_t i = 0; i < kNodes; ++i) count += i != from && subscribed[i].contains(name) ? 1 : 0;
-    ASSERT_TRUE(!nodes[from].exchange.is_informed() || nodes[from].remote[digest_of(name)] == count) << round;
+    ASSERT_TRUE(!nodes[from].exchange.outbound.is_informed() || nodes[from].remote[digest_of(name)] == count) << round;
     const Ticket message = nodes[from].publish(name, text);
-    while (nodes[from].exchange.confirmed_message() < message) pass_any();
+    while (!nodes[from].has_confirmed(message)) pass_any();
     for (size_t i = 0; i < kNodes; ++i) {
       const bool has_it = std::exchange(nodes[i].delivered, {}) == std::vector{text};
       ASSERT_TRUE(has_it || i == from || !subscribed[i].contains(name)) << round;

@@ -14,7 +14,7 @@ TEST_F(PubSubTest, AMessageReachesBothWorkersAndTheCluster) {
   EXPECT_EQ(ask(connect(0), "PUBLISH news x"), ":2|");
   EXPECT_EQ(by_name.read(), "*3|$7|message|$4|news|$1|x|");
   EXPECT_EQ(by_pattern.read(), "*4|$8|pmessage|$2|n*|$4|news|$1|x|");
-  EXPECT_EQ(node.bus_outbox.pop().value_or(BusOutbox::Message()).content.channel, "news");
+  EXPECT_EQ(node.bus_outbox.pop().value_or(BusOutbox::Message()).channel, "news");
   EXPECT_TRUE(node.bus_outbox.is_empty());
 }
 

@@ -59,6 +59,7 @@ Steps open_relay(Job& job, Relay& relay) {
   if (!job.command().spec->subscribes) co_await find_redirect(job);
   const Instant until = job.upstreams.now() + kNodePatience;
   while (!relay.has_ended(round) && job.upstreams.now() < until) co_await job.sleep();
+  if (job.command().spec->subscribes) relay.give_up(round);
   job.proceed();
 }
 

@@ -8,6 +8,7 @@
 #include "node/commands/text.h"
 #include "node/resp/reply_reader.h"
 #include "node/runtime/router/links/route.h"
+#include "node/runtime/worker/notify/gaps.h"
 
 namespace guccho::runtime {
 
@@ -19,15 +20,8 @@ using commands::SubscriptionKind;
 constexpr Millis kCheckPeriod{2000};
 constexpr Millis kPauseAfterRefusal{500};
 
-bool is_event_channel(std::string_view channel) {
-  return channel.starts_with("__keyspace@") || channel.starts_with("__keyevent@");
-}
-
 bool needs_relay(SubscriptionKind kind, std::string_view name) {
-  constexpr std::string_view kOfEvents = "__key";
-  if (kind != SubscriptionKind::kPattern) return kind == SubscriptionKind::kShard || is_event_channel(name);
-  const std::string_view literal = name.substr(0, name.find_first_of("*?[\\"));
-  return literal.starts_with(kOfEvents) || kOfEvents.starts_with(literal);
+  return kind == SubscriptionKind::kShard || may_get_events(kind, name);
 }
 
 std::string request_for(const Relay::Topic& topic, bool on) {
@@ -76,7 +70,7 @@ void Relay::count(const Topic& topic, bool added) {
 bool Relay::takes_from(const cluster::NodeView& node, const Topic& topic) const {
   // This node too: what the router read here on its own connection is not remembered for the client.
   if (!topic.kind) return tracks_ && node.slot_count != 0;
-  if (!wanted_.contains(topic) || &node == &worker_.view().self()) return false;
+  if (!wanted_.contains(topic) || has_numbered_messages(node.version)) return false;
   if (!node.is_other_server()) return true;
   return topic.kind == SubscriptionKind::kShard ? worker_.view().owner_of(key_slot(topic.name)) == &node
                                                 : node.slot_count != 0;
@@ -89,10 +83,15 @@ void Relay::update(const cluster::NodeView& node, Source& source, bool everythin
     source.lease->upstream().listen([this, id = node.id](std::string_view frame) { receive(id, frame); });
   }
   Upstream& upstream = source.lease->upstream();
+  const bool is_read = !has_numbered_messages(node.version);
+  everything |= std::exchange(source.is_read, is_read) != is_read;
+  source.was_primary |= node.slot_count != 0 && !node.has(bus::kFlagFail);
   if (upstream.is_closed()) {
     if (source.topics.contains({})) uses_.tracking.all_changed();
-    source.topics.clear();
-    if (!is_reachable(node) || !upstream.ready(node)) return;
+    const bool has_broken = !std::exchange(source.topics, {}).empty();
+    const bool is_opened = is_reachable(node) && upstream.ready(node);
+    if (has_broken || !is_opened) note_gap(node.id, source);
+    if (!is_opened) return;
     everything = true;
   }
   const bool repeats = upstreams_.now() >= source.repeat_at;
@@ -125,7 +124,8 @@ uint64_t Relay::begin_round() {
   if (!tracks) uses_.tracking.all_changed();
   std::erase_if(sources_, [&](const auto& s) { return (wanted_.empty() && !tracks) || view.find(s.first) == nullptr; });
   for (const cluster::NodeView& node : view.nodes) {
-    const bool needed = tracks || (!wanted_.empty() && &node != &view.self()) || sources_.contains(node.id);
+    const bool needed =
+        tracks || (!wanted_.empty() && !has_numbered_messages(node.version)) || sources_.contains(node.id);
     if (needed && !node.has(bus::kFlagHandshake)) update(node, sources_[node.id], new_owners);
   }
   changed_.clear();
@@ -135,6 +135,12 @@ uint64_t Relay::begin_round() {
 
 bool Relay::has_ended(uint64_t round) const {
   return std::ranges::all_of(sources_, [&](const auto& entry) { return has_answered(entry.first, round); });
+}
+
+void Relay::give_up(uint64_t round) {
+  for (auto& [id, source] : sources_) {
+    if (!has_answered(id, round)) note_gap(id, source);
+  }
 }
 
 // A link that is down answers a later round, when it has been opened again.
@@ -170,6 +176,33 @@ void Relay::step() {
   }
 }
 
+// Clients that subscribe again miss the node's messages too. They are closed when it answers, or after a while.
+void Relay::note_gap(const NodeId& id, Source& source) {
+  if (!source.is_read) return;
+  const bool is_new = !std::exchange(source.missed_through, round_);
+  if (is_new || upstreams_.now() >= source.closes_at) close_subscribers(id, source);
+}
+
+void Relay::close_subscribers(const NodeId& id, Source& source) {
+  source.closes_at = upstreams_.now() + pubsub::kLongestBreak;
+  if (std::exchange(source.was_primary, false))
+    uses_.pubsub.close_subscribers({.scope = pubsub::Gap::Scope::kShard, .source = id});
+}
+
+void Relay::take_answer(const NodeId& id, uint64_t round) {
+  Source& source = sources_.at(id);
+  source.answered_round = round;
+  // What clients read there until now may have changed unseen.
+  if (round == source.tracks_from_round) uses_.tracking.all_changed();
+  if (source.missed_through && round > *source.missed_through && source.repeat_at == Instant::max()) {
+    source.missed_through.reset();
+    if (source.is_read) close_subscribers(id, source);
+  }
+  const cluster::NodeView* node = worker_.view().find(id);
+  source.was_primary = node != nullptr && node->slot_count != 0;
+  on_round_();
+}
+
 void Relay::close_shard_subscribers(const std::string& channel) {
   for (const auto& [id, c] : uses_.connections.all()) {
     if (!c->router || c->closing() || !c->subscriptions || !c->subscriptions->shard_channels.contains(channel))
@@ -183,17 +216,11 @@ void Relay::close_shard_subscribers(const std::string& channel) {
 void Relay::receive(const NodeId& node, std::string_view frame) {
   // An error such as OOM or BUSY does not name its request, so all topics are asked for again.
   if (frame.starts_with('-')) {
-    Instant& repeat_at = sources_.at(node).repeat_at;
-    repeat_at = std::min<Instant>(repeat_at, upstreams_.now() + kPauseAfterRefusal);
-    return;
-  }
-  if (frame.starts_with('$')) {
     Source& source = sources_.at(node);
-    source.answered_round = commands::parse_cursor(resp::text_of(frame)).value_or(0);
-    // What clients read there until now may have changed unseen.
-    if (source.answered_round == source.tracks_from_round) uses_.tracking.all_changed();
-    return on_round_();
+    source.repeat_at = std::min<Instant>(source.repeat_at, upstreams_.now() + kPauseAfterRefusal);
+    return note_gap(node, source);
   }
+  if (frame.starts_with('$')) return take_answer(node, commands::parse_cursor(resp::text_of(frame)).value_or(0));
   resp::Elements parts(frame);
   const std::string_view what = resp::text_of(parts.next());
   if (what == "invalidate") {

@@ -1,6 +1,7 @@
-// What arises at other nodes and the bus does not bring: keyspace events, messages of shard channels, and changed keys
-// for client-side caching. While clients of this worker's router port want some, the relay has a connection to each
-// member and subscribes there as they did here. It does so at replicas too, so that a failover leaves no gap.
+// What arises at other nodes and the bus does not bring: changed keys for client-side caching, and the keyspace events
+// and shard messages of Redis, Valkey and release 0.5. While clients of this worker's router port want some, the relay
+// has a connection to each such member and subscribes there as they did here. It does so at replicas too, so that a
+// handover leaves no gap. If a primary's connection breaks or refuses a request, the relay closes its subscribers.
 #pragma once
 
 #include <map>
@@ -50,6 +51,8 @@ class Relay {
   // When a round has ended, all nodes that can be reached have the topics that were wanted at its beginning.
   uint64_t begin_round();
   bool has_ended(uint64_t round) const;
+  // A subscription is answered although this round has not ended.
+  void give_up(uint64_t round);
   // Begins a round with these nodes alone. A node's answer comes behind the invalidations of all writes that it has
   // acknowledged.
   uint64_t ping(std::span<const NodeId> nodes);
@@ -66,12 +69,20 @@ class Relay {
     uint64_t answered_round = 0;
     uint64_t tracks_from_round = 0;
     Instant repeat_at = Instant::max();  // after the node has refused a request
+    // Of messages:
+    bool is_read = false;                    // the bus does not bring them
+    bool was_primary = false;                // since its last answer
+    std::optional<uint64_t> missed_through;  // it may not have sent some, until it answers a later round
+    Instant closes_at{};                     // meanwhile, when subscribers are closed again
   };
 
   void count(const Topic& topic, bool added);
   bool takes_from(const cluster::NodeView& node, const Topic& topic) const;
   void update(const cluster::NodeView& node, Source& source, bool everything);
   void receive(const NodeId& node, std::string_view frame);
+  void take_answer(const NodeId& id, uint64_t round);
+  void note_gap(const NodeId& id, Source& source);
+  void close_subscribers(const NodeId& id, Source& source);
   void close_shard_subscribers(const std::string& channel);
 
   WorkerState& worker_;

@@ -55,6 +55,7 @@ struct ClientState : commands::Session {
   };
   Durability durability;
   BusTickets bus_tickets;  // other nodes may not have confirmed these yet
+  pubsub::Ticket last_subscription = 0;
 
   // Of a router's link whose replies to writes are kept (outcomes/outcomes.h).
   struct Numbering {

@@ -73,9 +73,10 @@ class Connection final : public EventHandler, public ClientState {
   // The same from the mailbox, whose batch is not read again.
   void take_reply(uint64_t sequence, std::string_view bytes);
   bool has_outstanding() const { return !replies.outstanding().empty(); }
-  // After a command that ran at this worker: its reply waits for the messages that it has published.
+  // After a command that ran at this worker: for a router port, its reply waits for its messages and events.
   void note_published() {
-    if (const pubsub::Ticket ticket = home_.take_bus_ticket()) bus_tickets.message = ticket;
+    if (const pubsub::Ticket ticket = home_.take_bus_ticket(); ticket != 0 && (router || of_router))
+      bus_tickets.message = ticket;
   }
   // Bytes outside of the reply order (MONITOR lines).
   void push_output(std::string_view bytes);

@@ -103,7 +103,6 @@ void OutputGate::flush_for_exit() {
   (void)node_.host.sync_aof();
   schedule_waiters();
   for (const auto& [id, c] : uses_.connections.all()) {
-    c->bus_tickets = c->durability.tickets = {};
     if (!c->closing()) pass(*c, false, SIZE_MAX);
   }
 }
@@ -218,15 +217,19 @@ bool OutputGate::awaits_own_writes(Connection& c, uint64_t since) {
   return verdict != Verdict::kSend;
 }
 
-// The control thread stops waiting for a silent peer. The limit here is for a control thread that waits for its disk.
-bool OutputGate::waits_for_bus(Connection& c) const {
+// The control thread stops waiting for a silent peer. The limit here is for a node that is cut off, and for a control
+// thread that waits for its disk.
+persistence::ReplyGate::Verdict OutputGate::judge_by_bus(Connection& c) const {
+  using Verdict = persistence::ReplyGate::Verdict;
   Connection::Durability& d = c.durability;
-  if (!d.tickets.any()) return false;
-  const bool is_late =
-      std::chrono::nanoseconds(worker_.clock().command_start - d.waiting_since) >= 2 * pubsub::kPatience;
-  if (!node_.bus_outbox.is_confirmed(d.tickets) && !is_late) return true;
+  if (!d.tickets.any()) return Verdict::kSend;
+  if (!node_.bus_outbox.is_confirmed(d.tickets)) {
+    const std::chrono::nanoseconds waited(worker_.clock().command_start - d.waiting_since);
+    const Millis longest = std::max(worker_.config().longest_reply_wait(), 3 * pubsub::kPatience);
+    return waited < longest ? Verdict::kWait : Verdict::kUncertain;
+  }
   if (c.bus_tickets == std::exchange(d.tickets, {})) c.bus_tickets = {};
-  return false;
+  return Verdict::kSend;
 }
 
 bool OutputGate::pass_with_copies(Connection& c, bool all_logged, size_t most) {
@@ -245,9 +248,10 @@ bool OutputGate::pass_with_copies(Connection& c, bool all_logged, size_t most) {
       const bool is_own = worker_.routes().is_primary && (d.waiting_shows_data || !c.router);
       d.position = d.waiting_wrote || is_own ? node_.log.head() : -1;
     }
-    const Verdict verdict = judge(d);
+    Verdict verdict = judge(d);
+    if (verdict == Verdict::kSend) verdict = judge_by_bus(c);
     if (verdict == Verdict::kUncertain) return false;
-    if (verdict == Verdict::kWait || waits_for_bus(c)) {
+    if (verdict == Verdict::kWait) {
       add_waiter(c);
       break;
     }

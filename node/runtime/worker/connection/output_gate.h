@@ -8,7 +8,8 @@
 // - A member of the shard lacks their position (replication/member_gate.h), likewise. Their connections end if
 //   this node loses slots meanwhile, or after router-max-wait. Replies that tell nothing of this node's data do not
 //   wait.
-// - Other nodes have not confirmed a message or a subscription of the connection (state/bus_outbox.h), likewise.
+// - Other nodes have not confirmed a message or a subscription of the connection (state/bus_outbox.h), likewise. Their
+//   connections end after router-max-wait too.
 #pragma once
 
 #include <atomic>
@@ -78,7 +79,7 @@ class OutputGate {
   // As pass(), but false also if the connection is at rest afterwards.
   bool pass_last(Connection& c, bool all_logged);
   bool pass_with_copies(Connection& c, bool all_logged, size_t most);
-  bool waits_for_bus(Connection& c) const;
+  persistence::ReplyGate::Verdict judge_by_bus(Connection& c) const;
   void add_waiter(const Connection& c);
   persistence::ReplyGate::Verdict judge(const Connection::Durability& d) const;
   persistence::ReplyGate::Verdict judge_writes(const Connection& c, uint64_t since) const;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "node/base/memory_reservation.h"
+#include "node/pubsub/gap.h"
 #include "node/resp/buffer.h"
 
 namespace guccho::runtime {
@@ -34,14 +35,17 @@ struct ReplyBatch {
 struct PublishedMessage {
   // Subscribers on router ports get events and shard messages from the node where they arise, so each comes once.
   enum class Origin : uint8_t {
-    kBroadcast,  // PUBLISH, which the bus brings to every node: not for other nodes' routers
+    kBroadcast,  // the bus brings it to every node that wants it: not for other nodes' relays
     kHere,       // SPUBLISH at this node, or an event of a primary: for all
-    kCopy,       // a shard message from the bus, or an event of a replica: for the cluster port only
+    kCopy,       // an event of a replica, or a shard message that a relay brings too: for the cluster port only
+    kFarEvent,   // an event from the bus: for the router port only
   };
   Origin origin = Origin::kBroadcast;
   bool sharded = false;
-  std::string channel;
-  std::string message;
+  std::string channel = {};
+  std::string message = {};
+  // In place of a message, so that no later one overtakes it.
+  std::unique_ptr<const pubsub::Gap> gap = nullptr;
 };
 using PublishedMessages = std::vector<std::shared_ptr<const PublishedMessage>>;
 

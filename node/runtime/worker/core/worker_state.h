@@ -86,7 +86,7 @@ class WorkerState : public PerWorker<WorkerState> {
   void note_turn(uint64_t nanos) { last_turn_.store(nanos, std::memory_order_relaxed); }
 
   RunningCommand& running() { return running_; }
-  // The last message that the running command has published for a client of the router port, whose reply waits for it.
+  // The last message or event that the running command has sent to other nodes. See Connection::note_published().
   void note_bus_ticket(pubsub::Ticket ticket) { bus_ticket_ = ticket; }
   pubsub::Ticket take_bus_ticket() { return std::exchange(bus_ticket_, 0); }
   Nesting& nesting() { return nesting_; }

@@ -81,6 +81,7 @@ Dispatched Dispatcher::dispatch_plain(Connection& c, std::span<const std::string
   ++c.commands;
   if (way == Forwarder::Way::kAway) return Dispatched::kTaken;
   const Dispatched done = run_here(c, spec, args, slot, begin_plain(c, spec));
+  c.note_published();
   uses_.unit_end.finish();
   worker_.held().end_command();
   return done;

@@ -5,6 +5,8 @@
 
 #include "node/base/clock.h"
 #include "node/base/glob.h"
+#include "node/base/log.h"
+#include "node/runtime/worker/notify/gaps.h"
 
 namespace guccho::runtime {
 
@@ -39,7 +41,8 @@ class Frames {
 using Origin = PublishedMessage::Origin;
 
 bool takes(const Connection& c, Origin origin) {
-  return c.of_router ? origin == Origin::kHere : !c.router || origin != Origin::kCopy;
+  if (c.close_after_reply) return false;
+  return c.of_router ? origin == Origin::kHere : origin != (c.router ? Origin::kCopy : Origin::kFarEvent);
 }
 
 void send(const LocalSubscriptions::Receivers& receivers, Origin origin, Frames frames) {
@@ -87,11 +90,6 @@ uint64_t bytes_of_subscription(std::string_view name, bool is_only_one) {
   return name.size() + kOfSubscriber + (is_only_one ? 2 * name.size() + kOfName : 0);
 }
 
-// The shard of a node is named by its primary.
-const NodeId& shard_of(const cluster::NodeView& n) {
-  return n.is_replica() ? n.primary_id : n.id;
-}
-
 }  // namespace
 
 // ---- subscribing ----
@@ -124,12 +122,17 @@ void PubSub::change(Connection& c, SubscriptionKind kind, std::string_view name,
   SubscriptionDirectory& directory = c.of_router ? node_.relay_directory : node_.directory;
   kind == SubscriptionKind::kPattern ? directory.change_pattern(worker_.index(), name, by)
                                      : directory.change(sharded, worker_.index(), name, by);
+  if (c.of_router) return;
+  const bool is_pattern = kind == SubscriptionKind::kPattern;
+  std::string key = is_pattern ? std::string(name) : pubsub::digest_of(name);
+  if (c.router && may_get_events(kind, name))
+    (void)node_.bus_outbox.push_change({{is_pattern ? Kind::kEventPattern : Kind::kEventChannel, key}, by});
+  const Kind of_channel = sharded ? Kind::kShardChannel : Kind::kChannel;
   // On the cluster port, shard channels exist so that their cost stays within one shard.
-  if (c.of_router || (sharded && !c.router)) return;
-  pubsub::Topic topic = kind == SubscriptionKind::kPattern
-                            ? pubsub::Topic{Kind::kPattern, std::string(name)}
-                            : pubsub::Topic{sharded ? Kind::kShardChannel : Kind::kChannel, pubsub::digest_of(name)};
-  c.bus_tickets.change = node_.bus_outbox.push(std::move(topic), by);
+  const auto [ticket, is_awaited] = node_.bus_outbox.push_change(
+      {.topic = {is_pattern ? Kind::kPattern : of_channel, std::move(key)}, .by = by, .is_for_shard = sharded && !c.router});
+  c.bus_tickets.change = is_awaited ? ticket : 0;
+  if (by > 0) c.last_subscription = ticket;
 }
 
 bool PubSub::leave_channels(Connection& c) {
@@ -171,30 +174,46 @@ void PubSub::drop_foreign_shard_channels() {
   if (!lost.empty()) worker_.wake();
 }
 
+// It still gets the messages in its output, and no later one.
+void PubSub::close(Connection& subscriber) {
+  subscriber.close_after_reply = true;
+  if (!subscriber.requests.processing()) subscriber.stop_waiting();
+  uses_.connections.schedule(subscriber);
+  worker_.wake();
+}
+
 // The cluster has forgotten this node. A closed connection tells a subscriber to subscribe again, at another node.
 void PubSub::close_subscribers() {
   for (const auto& [id, c] : uses_.connections.all()) {
-    if (!c->subscriptions || c->of_router) continue;
-    if (c->subscriptions->channels.empty() && c->subscriptions->patterns.empty()) continue;
-    c->close_after_reply = true;
-    uses_.connections.schedule(*c);
+    if (c->subscriptions && !c->subscriptions->empty() && !c->of_router) close(*c);
   }
-  worker_.wake();
+}
+
+void PubSub::close_subscribers(const pubsub::Gap& gap) {
+  size_t closed = 0;
+  for (const auto& [id, c] : uses_.connections.all()) {
+    if (c->closing() || c->close_after_reply || !is_concerned(*c, gap, worker_.view(), worker_.config())) continue;
+    close(*c);
+    ++closed;
+  }
+  if (closed != 0) log::warning("Closing {} subscribers, which may have missed {}.", closed, print_gap(gap));
 }
 
 // ---- publishing ----
 
 uint64_t PubSub::publish(Scope scope, bool sharded, std::string_view channel, std::string_view message) {
+  using Kind = pubsub::Message::Kind;
   const uint64_t here = publish_here(sharded ? Origin::kHere : Origin::kBroadcast, sharded, channel, message);
   if (worker_.view().nodes.size() == 1) return here;
+  const Instant now = monotonic_now();
   // In this order, since the control thread counts a peer's subscribers before it says that it knows them.
-  const bool is_informed = node_.bus_outbox.is_informed(monotonic_now());
+  const bool may_skip = node_.bus_outbox.may_skip_message(now);
   const uint64_t elsewhere = count_elsewhere(sharded, channel);
-  if (sharded ? has_shard_peers() : elsewhere != 0 || !is_informed) {
-    const pubsub::Ticket ticket =
-        node_.bus_outbox.push({.sharded = sharded, .channel = std::string(channel), .message = std::string(message)});
-    // A shard channel has one sender, so its messages keep their order without a wait.
-    if (scope == Scope::kCluster && !sharded) worker_.note_bus_ticket(ticket);
+  if (elsewhere != 0 || !may_skip || (sharded && has_older_shard_peers())) {
+    worker_.note_bus_ticket(
+        node_.bus_outbox.push({sharded ? Kind::kShard : Kind::kPlain, std::string(channel), std::string(message)}));
+  } else {
+    node_.bus_outbox.note_skip(now);
   }
   if (scope == Scope::kNode) return here;
   return here + (sharded ? elsewhere : uses_.router->receivers_asked(worker_.running().client, channel).value_or(elsewhere));
@@ -226,24 +245,39 @@ uint64_t PubSub::publish_here(Origin origin, bool sharded, std::string_view chan
   return count;
 }
 
-bool PubSub::has_shard_peers() const {
+// They do not tell the subscribers of their cluster ports.
+bool PubSub::has_older_shard_peers() const {
   const cluster::View& view = worker_.view();
-  return std::ranges::any_of(
-      view.nodes, [&](const cluster::NodeView& n) { return &n != &view.self() && shard_of(n) == shard_of(view.self()); });
+  return std::ranges::any_of(view.nodes, [&](const cluster::NodeView& n) {
+    return !has_numbered_messages(n.version) && shard_of(n) == shard_of(view.self());
+  });
+}
+
+void PubSub::publish_event(std::string_view channel, std::string_view message) {
+  const bool is_primary = worker_.routes().is_primary;
+  publish_here(is_primary ? Origin::kHere : Origin::kCopy, false, channel, message);
+  if (!is_primary || worker_.view().nodes.size() == 1) return;
+  const Instant now = monotonic_now();
+  const bool may_skip = node_.bus_outbox.may_skip_event(now);
+  const bool is_wanted = node_.remote_event_directory.receivers(false, pubsub::digest_of(channel), receivers_) != 0 ||
+                         remote_events_.by_pattern(channel, receivers_) != 0;
+  if (!is_wanted && may_skip) return node_.bus_outbox.note_skip(now);
+  const pubsub::Ticket ticket =
+      node_.bus_outbox.push({pubsub::Message::Kind::kEvent, std::string(channel), std::string(message)});
+  if (is_wanted) worker_.note_bus_ticket(ticket);
 }
 
 void PubSub::notify_key_event(uint32_t event_class, std::string_view event, std::string_view key) {
   const uint32_t wanted = worker_.config().notify_keyspace_events;
   if ((wanted & event_class) == 0) return;
-  const Origin origin = worker_.routes().is_primary ? Origin::kHere : Origin::kCopy;
   std::string channel;
   if ((wanted & config::kNotifyKeyspace) != 0) {
     channel.assign("__keyspace@").append(std::to_string(worker_.running().db.value)).append("__:").append(key);
-    publish_here(origin, false, channel, event);
+    publish_event(channel, event);
   }
   if ((wanted & config::kNotifyKeyevent) != 0) {
     channel.assign("__keyevent@").append(std::to_string(worker_.running().db.value)).append("__:").append(event);
-    publish_here(origin, false, channel, key);
+    publish_event(channel, key);
   }
 }
 
@@ -260,6 +294,7 @@ void PubSub::deliver_all(PublishedMessages& messages) {
 }
 
 void PubSub::deliver(const PublishedMessage& m) {
+  if (m.gap) return close_subscribers(*m.gap);
   const auto& channels = m.sharded ? subscriptions_.shard_channels : subscriptions_.channels;
   if (const LocalSubscriptions::Receivers* receivers = channels.find(m.channel)) {
     Frames frames({m.sharded ? "smessage" : "message", m.channel, m.message});
@@ -284,7 +319,7 @@ void PubSub::deliver_relayed(SubscriptionKind kind, std::string_view name, std::
                       ? Frames({"pmessage", name, channel, message})
                       : Frames({kind == SubscriptionKind::kShard ? "smessage" : "message", channel, message});
   for (Connection* c : *receivers) {
-    if (c->router) c->push_message(frames.as(c->resp));
+    if (c->router && !c->close_after_reply) c->push_message(frames.as(c->resp));
   }
 }
 

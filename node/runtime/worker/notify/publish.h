@@ -33,13 +33,14 @@ class PubSub {
   // The routes have changed.
   void drop_foreign_shard_channels();
   void close_subscribers();
+  void close_subscribers(const pubsub::Gap& gap);
   // Any thread.
   uint64_t subscription_bytes() const { return bytes_.get(); }
 
   // ---- publishing ----
   enum class Scope : uint8_t {
     kNode,     // as in Redis Cluster, the reply counts this node's receivers
-    kCluster,  // it counts those of all nodes, and waits until these have the message
+    kCluster,  // it counts those of all nodes
   };
   uint64_t publish(Scope scope, bool sharded, std::string_view channel, std::string_view message);
   uint64_t count_receivers(Scope scope, bool sharded, std::string_view channel);
@@ -63,7 +64,9 @@ class PubSub {
   uint64_t publish_here(PublishedMessage::Origin origin, bool sharded, std::string_view channel,
                         std::string_view message);
   uint64_t count_elsewhere(bool sharded, std::string_view channel);
-  bool has_shard_peers() const;
+  bool has_older_shard_peers() const;
+  void publish_event(std::string_view channel, std::string_view message);
+  void close(Connection& subscriber);
   void change(Connection& c, commands::SubscriptionKind kind, std::string_view name, int64_t by);
   void deliver_all(PublishedMessages& messages);
   void deliver(const PublishedMessage& message);
@@ -78,6 +81,7 @@ class PubSub {
   DirectoryReader subscribers_{node_.directory};
   DirectoryReader relays_{node_.relay_directory};
   DirectoryReader remote_{node_.remote_directory};
+  DirectoryReader remote_events_{node_.remote_event_directory};
   std::vector<uint16_t> receivers_;  // scratch
 };
 
