@@ -31,7 +31,7 @@ guccho_library(guccho_runtime
           sharing/setting_file.cc sharing/setting_keeper.cc
           control/bus_keys.cc control/control_guard.cc control/control_settings.cc
           router/links/inquiries.cc router/links/message.cc router/links/route.cc router/links/router_reply.cc
-          router/links/outages.cc router/links/router_upstream.cc router/links/upstreams.cc
+          router/links/lost_publications.cc router/links/outages.cc router/links/router_upstream.cc router/links/upstreams.cc
           router/forwarding/client.cc router/forwarding/job.cc router/forwarding/job_command.cc
           router/forwarding/lanes.cc router/forwarding/replica_reads.cc router/forwarding/pipelines.cc
           router/forwarding/waves.cc

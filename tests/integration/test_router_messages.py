@@ -4,6 +4,7 @@ import re
 import time
 
 from integration.lib.marks import slow
+from integration.lib.resp import encode
 from integration.lib.router import RouterCase
 from integration.lib.slots import slot_of
 from integration.lib.spans import A, B, transaction
@@ -224,6 +225,21 @@ class NoSilentLoss(MessagesCase):
             self.send_all_kinds(key)
         self.expect_messages([near[0], far[0]], 2)
         self.expect_messages([*near[1:], far[1]])
+
+    @slow
+    def test_a_forwarded_command_that_meets_a_failover_closes_its_subscribers(self):
+        """The router cannot know whether the failed primary has published."""
+        self.start(replicas=1, cluster_node_timeout=1000)
+        owner = self.nodes.owner_of(slot_of(B))
+        replica = self.nodes.replicas_of(owner)[0]
+        until(lambda: owner.call("CLUSTER", "MYSHARDID") == replica.call("CLUSTER", "MYSHARDID"), 10, "the shard has one ID")
+        other, subscriber = (self.subscriber(self.servers[3], "SUBSCRIBE", name) for name in ("other", "events"))
+        self.client.call("SET", B, 0)
+        owner.freeze()
+        self.client.send(encode("MULTI") + encode("INCR", B) + encode("PUBLISH", "events", 1) + encode("EXEC"))
+        self.assertEqual([self.client.read() for _ in range(4)][3][0], 1)
+        subscriber.read_to_end()
+        self.assertEqual(other.call("PING"), [b"pong", b""])
 
     def test_a_shard_message_over_the_limit_closes_only_its_subscribers(self):
         self.start()

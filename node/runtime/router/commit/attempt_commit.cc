@@ -153,6 +153,13 @@ Steps Attempt::commit() {
   if (way_ == Way::kAtOnce)
     span_.shared.owners.note_try(span_.needs.slots.size(), span_.ending.is_for(Cause::kConflict));
   co_await tell_decision(course);
+  // The messages of a failed owner may have left or not, whatever was decided (links/lost_publications.h).
+  const auto is_replaced = [this](size_t at) {
+    const cluster::NodeView* node = job.view().find(locks.owners[at].node);
+    return node == nullptr || node->has(bus::kFlagFail) || !node->is_primary();
+  };
+  if (std::ranges::any_of(publishers_, is_replaced))
+    job.worker.node().bus_outbox.push({.kind = pubsub::Message::Kind::kLossOfAll});
   const NodeId shard = locks.owners[course.decider()].shard;
   for (HeldLocks::Owner& owner : locks.owners) locks.forget(owner);
   if (course.decision() == Decision::kAborted) {

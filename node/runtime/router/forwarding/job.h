@@ -273,6 +273,10 @@ class Jobs final : public Sender {
   void replied(uint64_t ticket, std::string_view reply, std::string_view first_error, const Upstream& from) override;
   void lost(uint64_t ticket, bool sent) override;
   void undone(uint64_t ticket) override;
+  const Message* message_of(uint64_t ticket) const override {
+    const auto sent = sent_.find(ticket);
+    return sent != sent_.end() ? &sent->second.call->message : nullptr;
+  }
 
  private:
   friend class Job;

@@ -72,6 +72,7 @@ class Lanes final : public Sender {
 
   void replied(uint64_t ticket, std::string_view reply, std::string_view first_error, const Upstream& from) override;
   void lost(uint64_t ticket, bool sent) override;
+  const Message* message_of(uint64_t ticket) const override { return &forwards_[ticket]->message; }
 
  private:
   struct Forward {

@@ -320,14 +320,23 @@ Steps Pipelines::commit(Job& job, size_t size) {
 // ---- replies ----
 
 // Null: the try was given up.
-Pipelines::Entry* Pipelines::end_try(uint64_t ticket) {
+Pipelines::Entry* Pipelines::entry_of(uint64_t ticket) const {
   const uint64_t index = ticket % kNextTry;
-  if (index >= entries_.size() || entries_[index]->ticket != ticket) return nullptr;
-  Entry& e = *entries_[index];
-  e.state = Entry::State::kQueued;
-  --e.pipeline->under_way;
-  make_due(*e.pipeline);
-  return &e;
+  return index < entries_.size() && entries_[index]->ticket == ticket ? entries_[index].get() : nullptr;
+}
+
+const Message* Pipelines::message_of(uint64_t ticket) const {
+  const Entry* e = entry_of(ticket);
+  return e != nullptr ? &e->message : nullptr;
+}
+
+Pipelines::Entry* Pipelines::end_try(uint64_t ticket) {
+  Entry* e = entry_of(ticket);
+  if (e == nullptr) return nullptr;
+  e->state = Entry::State::kQueued;
+  --e->pipeline->under_way;
+  make_due(*e->pipeline);
+  return e;
 }
 
 // The caller fills the command's place in the reply order. `entry` may be used for another command from here on.

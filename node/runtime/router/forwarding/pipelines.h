@@ -61,6 +61,7 @@ class Pipelines final : public Sender {
 
   void replied(uint64_t ticket, std::string_view reply, std::string_view first_error, const Upstream& from) override;
   void lost(uint64_t ticket, bool sent) override;
+  const Message* message_of(uint64_t ticket) const override;
 
  private:
   struct Pipeline;
@@ -120,6 +121,7 @@ class Pipelines final : public Sender {
   void begin_commit(Pipeline& p, size_t size);
   Steps commit(Job& job, size_t size);
 
+  Entry* entry_of(uint64_t ticket) const;
   Entry* end_try(uint64_t ticket);
   void repeat_reads_behind(const Entry& entry);
   void fail_overtaken(const Entry& entry);

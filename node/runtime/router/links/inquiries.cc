@@ -6,6 +6,7 @@
 
 #include "node/base/log.h"
 #include "node/resp/reply_reader.h"
+#include "node/runtime/router/links/lost_publications.h"
 #include "node/runtime/router/links/upstreams.h"
 
 namespace guccho::runtime {
@@ -89,6 +90,7 @@ void Inquiries::replied(uint64_t ticket, std::string_view reply, std::string_vie
     const std::string_view kept = parts.next();
     replies[number] = kept.starts_with("$-") ? "" : resp::text_of(kept);
   }
+  if (from.node() != open_[ticket].node) report_lost_publications(worker_.node(), open_[ticket].lost);
   // The link stays closed meanwhile, so that no later command overtakes these.
   for (const Lost& message : std::exchange(open_[ticket].lost, {})) {
     const auto found = is_kept(message) ? replies.find(message.kept_number) : replies.end();

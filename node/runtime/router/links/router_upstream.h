@@ -59,6 +59,8 @@ class Sender {
   virtual void lost(uint64_t ticket, bool sent) = 0;
   // The connection broke, and an inquiry has shown that the message has no effect.
   virtual void undone(uint64_t ticket) { lost(ticket, false); }
+  // Until one of the calls above. Null: nobody waits for it any more.
+  virtual const Message* message_of(uint64_t ticket) const = 0;
 };
 
 class Upstream final : public EventHandler {

@@ -13,8 +13,7 @@ bool has_script(std::span<const commands::QueuedCommand> queue) {
 
 bool can_be_undone(std::span<const commands::QueuedCommand> queue) {
   return std::ranges::all_of(queue, [](const commands::QueuedCommand& q) {
-    return q.spec->where == commands::Where::kOwner ||
-           (q.spec->has(commands::kPubsub) && q.spec->has(commands::kMayReplicate));
+    return q.spec->where == commands::Where::kOwner || is_publication(*q.spec);
   });
 }
 

@@ -16,6 +16,10 @@
 
 namespace guccho::runtime {
 
+// PUBLISH or SPUBLISH.
+inline bool is_publication(const commands::CommandSpec& spec) {
+  return spec.has(commands::kPubsub) && spec.has(commands::kMayReplicate);
+}
 bool has_script(std::span<const commands::QueuedCommand> queue);
 // Whether a trial can undo all of these commands.
 bool can_be_undone(std::span<const commands::QueuedCommand> queue);
