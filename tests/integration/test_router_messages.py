@@ -156,6 +156,8 @@ class Counts(MessagesCase):
         subscriber.pipeline([("SUBSCRIBE", f"channel{number}") for number in range(3000)])
         self.assertEqual(self.client.call("PUBLISH", "channel2999", "x"), 1)
         self.assertEqual(subscriber.read(), [b"message", b"channel2999", b"x"])
+        self.subscriber(self.servers[1], "SSUBSCRIBE", A)
+        self.assertEqual([self.counts("PUBLISH", "channel7"), self.counts("SPUBLISH", A)], [{1}, {1}])
         before = received(self.servers[1])
         self.client.pipeline([("PUBLISH", "nobody", 1)] * 50)
         until(lambda: received(self.servers[1]) >= before + 50, 10, "the node gets messages without a subscriber")
@@ -240,6 +242,13 @@ class NoSilentLoss(MessagesCase):
         self.assertEqual([self.client.read() for _ in range(4)][3][0], 1)
         subscriber.read_to_end()
         self.assertEqual(other.call("PING"), [b"pong", b""])
+
+    @slow
+    def test_a_node_that_is_cut_off_refuses_publish(self):
+        self.start(router_max_wait=200)
+        for server in self.servers[1:]:
+            server.kill()
+        until(lambda: "CLUSTERDOWN" in str(self.raw(self.servers[0]).ask("PUBLISH", "news", 1)), 20, "the node refuses")
 
     def test_a_shard_message_over_the_limit_closes_only_its_subscribers(self):
         self.start()

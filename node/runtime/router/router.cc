@@ -81,6 +81,10 @@ class Router::Facts final : public RouteFacts {
     if (!inspector_.has_trials()) return {};
     if (spec_.role == commands::Role::kExec) {
       const commands::Transaction& transaction = c_.transaction;
+      // Only a span can ask for the count of a message's receivers.
+      const auto publishes = [](const commands::QueuedCommand& q) { return is_publication(*q.spec); };
+      if (router_.worker_.node().bus_outbox.lacks_counts() && std::ranges::any_of(transaction.queue, publishes))
+        return {.begin_with_locks = true};
       queued_ = habits_in(inspector_, transaction.queue);
       return {.begin_with_locks = begins_with_locks(transaction.queue, queued_, !transaction.watched_keys.empty())};
     }

@@ -80,13 +80,26 @@ Steps count_patterns(Job& job) {
   job.answer_integer(unnamed + std::ssize(patterns));
 }
 
+Steps count_elsewhere(Job& job, bool sharded, std::string_view channel, uint64_t& count) {
+  std::vector<Call> calls = for_other_nodes(
+      job, sharded ? encode({"PUBSUB", "SHARDNUMSUB", channel}) : encode({"CLUSTER", "ROUTER", "RECEIVERS", channel}));
+  if (!sharded) ask_older_nodes(job, calls, encode({"PUBSUB", "NUMSUB", channel}));
+  co_await job.at_nodes(calls, kNodePatience);
+  count = static_cast<uint64_t>(sum_of_counts(calls));
+}
+
+// The owner's count is whole if all nodes tell their subscribers.
 Steps spublish(Job& job) {
-  std::vector<Call> counts = for_other_nodes(job, encode({"PUBSUB", "SHARDNUMSUB", job.command().args[1]}));
-  co_await job.at_nodes(counts, kNodePatience);
-  const auto here = static_cast<int64_t>(job.worker.node().channels.subscribers(true, job.command().args[1]));
+  NodeState& node = job.worker.node();
+  const auto tells_all = [](const cluster::NodeView& member) { return has_numbered_messages(member.version); };
+  const bool asks = node.bus_outbox.lacks_counts() || !node.bus_outbox.is_informed(job.upstreams.now()) ||
+                    !std::ranges::all_of(job.view().nodes, tells_all);
+  uint64_t count = 0;
+  if (asks) co_await count_elsewhere(job, true, job.command().args[1], count);
+  count += node.channels.subscribers(true, job.command().args[1]);
   Call call = job.call_of_command(job.command().slot);
   co_await job.at_owner(call);
-  call.ok() ? job.answer_integer(here + sum_of_counts(counts)) : job.answer(call);
+  asks&& call.ok() ? job.answer_integer(static_cast<int64_t>(count)) : job.answer(call);
 }
 
 // The members drop this node's bus messages, but still serve its router.
@@ -104,10 +117,12 @@ Steps publish_at_member(Job& job) {
 // For a node that lacks the subscriptions of some peer. It asks before the message leaves, since a subscriber may go as
 // soon as it has it.
 Steps count_receivers(Job& job, CountedReceivers& counted) {
-  std::vector<Call> calls = for_other_nodes(job, encode({"CLUSTER", "ROUTER", "RECEIVERS", job.command().args[1]}));
-  ask_older_nodes(job, calls, encode({"PUBSUB", "NUMSUB", job.command().args[1]}));
-  co_await job.at_nodes(calls, kNodePatience);
-  counted = {job.client->id, job.command().args[1], static_cast<uint64_t>(sum_of_counts(calls))};
+  const BusOutbox& outbox = job.worker.node().bus_outbox;
+  while (outbox.is_cut_off() && !job.is_overdue()) co_await job.sleep();
+  if (outbox.is_cut_off()) co_return job.fail("CLUSTERDOWN This node is cut off from the subscribers of the cluster");
+  uint64_t count = 0;
+  co_await count_elsewhere(job, false, job.command().args[1], count);
+  counted = {job.client->id, job.command().args[1], count};
   job.proceed();
   counted = {};
 }

@@ -99,6 +99,8 @@ Steps list_channels(Job& job);
 Steps count_subscribers(Job& job);
 Steps count_patterns(Job& job);
 Steps spublish(Job& job);
+// Asks the other nodes how many of their clients would get a message of PUBLISH or SPUBLISH.
+Steps count_elsewhere(Job& job, bool sharded, std::string_view channel, uint64_t& count);
 // PUBLISH at a node that was removed from its cluster.
 Steps publish_at_member(Job& job);
 // The count holds for each PUBLISH to the channel that the client can run now.

@@ -7,6 +7,8 @@
 #include "node/commands/numbers.h"
 #include "node/commands/text.h"
 #include "node/routing/cross_slot.h"
+#include "node/runtime/router/fanout/procedures.h"
+#include "node/runtime/worker/execution/trial.h"
 
 namespace guccho::runtime {
 namespace {
@@ -24,6 +26,18 @@ bool sorts_on_copies(const Attempt& attempt, const SpanCommand& c) {
   const auto is_by = [](std::string_view word) { return commands::equals_ignore_case("by", word); };
   return c.spec.spanning == commands::Spanning::kSort && (commands::has_patterns_beyond_slot(c.spec, c.args) ||
                                                           (attempt.in_script && std::ranges::any_of(c.args, is_by)));
+}
+
+// The owner would count too few.
+Steps publish_with_count(Attempt& attempt, const SpanCommand& c, Slot slot) {
+  Channels& channels = attempt.job.worker.node().channels;
+  const bool sharded = !c.keys.empty();
+  uint64_t count = 0;
+  co_await procedures::count_elsewhere(attempt.job, sharded, c.args[1], count);
+  count += sharded ? channels.subscribers(true, c.args[1]) : channels.receivers(c.args[1]);
+  attempt.add(slot, c.args, &c.reply);
+  co_await attempt.flush();
+  if (c.reply.starts_with(':')) c.reply = ":" + std::to_string(count) + "\r\n";
 }
 
 SpanningWay spanning_way_of(const commands::CommandSpec& spec) {
@@ -75,6 +89,8 @@ Steps run_in_span(Attempt& attempt, const SpanCommand& command) {
   if (clears_all_keys(command.spec)) co_return co_await spanning::clear_all_keys(attempt, command);
   if (sorts_on_copies(attempt, command)) co_return co_await spanning::combine(attempt, command);
   const Slot first = command.keys.empty() ? attempt.any_slot() : command.slot(0);
+  if (is_publication(command.spec) && attempt.job.worker.node().bus_outbox.lacks_counts())
+    co_return co_await publish_with_count(attempt, command, first);
   const auto is_with_first = [&](const commands::KeyPosition& key) {
     return attempt.group_of(key_slot(command.args[key.index])) == attempt.group_of(first);
   };

@@ -292,7 +292,9 @@ void ScriptRun::call(std::span<const std::string_view> args, resp::Version versi
     }
   }
   const bool is_about_all = spec->scope == commands::Scope::kAllShards || spec->scope == commands::Scope::kOnePrimary;
-  if (is_about_all && spec->has(commands::kWrite) && fail_trial()) return put_error(reply, version, kTrialFailed);
+  const bool needs_router =
+      (is_about_all && spec->has(commands::kWrite)) || (is_publication(*spec) && node_.bus_outbox.lacks_counts());
+  if (needs_router && fail_trial()) return put_error(reply, version, kTrialFailed);
   if (spec->keys.empty() && !(needs_section(*spec) ? take_section() : take(uses_.locator.partitions_of(*spec, {}))))
     return refuse_here(reply, version, keys_are_busy());
   if (reads_all_keys(*spec) && uses_.lock_gate.is_locked_against(caller, *spec, args)) return refuse_for_lock(reply, version);
