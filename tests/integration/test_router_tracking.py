@@ -61,6 +61,17 @@ class OwnWrites(Caching):
                     names = [name.decode() for push in self.pushes_before_pong(client, write) for name in push[1]]
                     self.assertCountEqual(names, keys, (mode, write))
 
+    def test_it_follows_the_reply_of_a_command_that_was_blocked(self):
+        client = self.tracking()
+        for key in KEYS[::2]:
+            for target, pusher in ((f"{{{key}}}:done", self.raw(self.servers[0])), (f"{{{key}}}:too", self.writer),
+                                   (KEYS[KEYS.index(key) - 5], self.writer)):
+                client.call("LLEN", target)
+                client.send(encode("BLMOVE", key, target, "LEFT", "LEFT", 0))
+                until(lambda: b"blocked_clients:1" in self.writer.call("INFO", "clients"), 10, "the client waits")
+                pusher.call("RPUSH", key, "job")
+                self.assertEqual([client.read(), client.read()], [b"job", told(target)])
+
     def test_it_follows_the_reply_of_the_write_in_a_pipeline(self):
         client = self.tracking()
         for key in KEYS:

@@ -25,7 +25,8 @@ void RemoteTracking::remember(const Connection& c, const commands::CommandSpec& 
   const bool is_script = commands::is_script_call(spec);
   // Another server cannot be told whose command it runs, so a script's declared keys count there.
   const bool names_client = !worker_.routes().has_other_server;
-  if (names_client && c.tracking->no_loop && (is_script || has_effect(spec.flags))) client.id = c.id;
+  const bool needs_origin = c.tracking->no_loop || spec.has(commands::kBlocking);
+  if (names_client && needs_origin && (is_script || has_effect(spec.flags))) client.id = c.id;
   if (!reads_count || !(spec.has(commands::kReadonly) || is_script)) return;
   if (is_script && names_client) {
     client = {.id = c.id, .tracks = true};
@@ -68,7 +69,7 @@ void RemoteTracking::tell_reader(uint64_t client, std::string_view key, uint64_t
   Connection* c = uses_.connections.find(client);
   if (c == nullptr || !c->tracking || c->tracking->broadcast) return;
   if (c->tracking->no_loop && origin == client) return table_.add(key, {c->id, c->worker});
-  uses_.tracker.send_invalidation(*c, {std::string(key)});
+  uses_.tracker.send_invalidation(*c, {std::string(key)}, origin);
 }
 
 void RemoteTracking::tell_readers(std::string_view key, uint64_t origin) {
@@ -90,7 +91,7 @@ void RemoteTracking::changed(const ChangedKeys& report) {
       const auto begins_it = [&](const std::string& prefix) { return name.starts_with(prefix); };
       if (std::ranges::any_of(c->tracking->prefixes, begins_it)) wanted.emplace_back(name);
     }
-    if (!wanted.empty()) uses_.tracker.send_invalidation(*c, wanted);
+    if (!wanted.empty()) uses_.tracker.send_invalidation(*c, wanted, report.origin);
   }
 }
 

@@ -47,9 +47,10 @@ void tell_relay(Connection& relay, const BroadcastKeys& changed) {
   relay.push_message(out.view());
 }
 
-// On the router port, a reply that is on its way from another node may hold the old value.
-bool is_told_behind_replies(const Connection& c) {
-  return c.router && !c.last_command->has(commands::kBlocking);
+// On the router port, a reply that is on its way from another node may hold the old value. A blocked client is told at
+// once, unless its own command has made the change.
+bool is_told_behind_replies(const Connection& c, uint64_t origin) {
+  return c.last_command->has(commands::kBlocking) ? origin == c.id : c.router;
 }
 
 void count_readers(Partition& partition) {
@@ -190,7 +191,7 @@ void Tracker::deliver_invalidation(const Invalidation& i) {
   Connection* c = uses_.connections.find(i.client);
   if (c == nullptr || c->closing() || !c->tracking || c->tracking->broadcast) return;
   if (c->tracking->no_loop && i.origin == c->id) return;
-  send_invalidation(*c, {i.key});
+  send_invalidation(*c, {i.key}, i.origin);
 }
 
 void Tracker::deliver_broadcast(const BroadcastKeys& b) {
@@ -227,13 +228,13 @@ void Tracker::send_broadcasts() {
   }
 }
 
-void Tracker::send_invalidation(Connection& c, const std::vector<std::string>& keys) {
+void Tracker::send_invalidation(Connection& c, const std::vector<std::string>& keys, uint64_t origin) {
   const commands::Tracking& t = *c.tracking;
   if (t.redirect == 0) {
     if (c.resp != resp::Version::kResp3) return;  // there is no way to tell it
     resp::Buffer out;
     write_push(out, keys);
-    return is_told_behind_replies(c) ? c.push_behind_replies(out.view()) : c.push_message(out.view());
+    return is_told_behind_replies(c, origin) ? c.push_behind_replies(out.view()) : c.push_message(out.view());
   }
   if (!t.redirect_node.is_null()) return uses_.router->redirect_invalidation(c, keys);
   if (t.redirect_worker == worker_.index()) return deliver_redirected(t.redirect, c.id, worker_.index(), keys);

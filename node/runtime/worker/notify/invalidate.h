@@ -41,8 +41,9 @@ class Tracker : public PerWorker<Tracker> {
   void deliver_own_invalidations();
   void deliver_invalidation(const Invalidation& invalidation);
   void deliver_broadcast(const BroadcastKeys& broadcast);
-  // To a connection of this worker. No keys: all of them.
-  void send_invalidation(Connection& c, const std::vector<std::string>& keys);
+  // To a connection of this worker. No keys: all of them. `origin`: the client that has changed them, if its reply
+  // may still be on its way.
+  void send_invalidation(Connection& c, const std::vector<std::string>& keys, uint64_t origin = 0);
   // To a connection of this worker that another one has named for REDIRECT.
   static void send_redirected(Connection& to, const std::vector<std::string>& keys);
   void redirection_broke(uint64_t client, uint64_t to);
