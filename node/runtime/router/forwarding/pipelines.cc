@@ -184,8 +184,10 @@ Wave Pipelines::plan(Pipeline& p) {
     for (Upcoming* command : p.waiting()) command->owner = worker_.view().slots->owner[entry_of(command).slot.value];
   }
   const UpcomingCommands commands = p.waiting();
-  // The waves of many connections share their messages, and their transactions would meet each other's locks.
-  if (p.without_commit == 0 && busy_ <= kMostBusyForCommit && isolates_commands(worker_) && !is_memory_tight()) {
+  // The waves of many connections share their messages, and their transactions would meet each other's locks. The
+  // owners of a commit would send their keyspace events in any order.
+  if (p.without_commit == 0 && busy_ <= kMostBusyForCommit && isolates_commands(worker_) && !is_memory_tight() &&
+      worker_.config().notify_keyspace_events == 0) {
     const CommitChoice choice = choose_commit(commands);
     if (choice.pays) return {Wave::Kind::kCommit, choice.size};
     p.without_commit = choice.size;

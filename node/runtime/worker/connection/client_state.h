@@ -83,6 +83,7 @@ struct ClientState : commands::Session {
     bool gathers = false;        // its job may take further commands, and all others wait (Forwarder::may_join)
     bool read_replica = false;   // since it last had nothing outstanding
     bool keeps_order = false;    // likewise: it has had a command that later ones must not overtake
+    bool has_published = false;  // other nodes may not have confirmed its last PUBLISH
     bool wrote_here = false;
     bool lost_writes = false;  // the last WAIT found one of those nodes replaced
   };

@@ -240,18 +240,23 @@ struct Intake : Check {
 // Fills in the plan: here, or by the router.
 struct Way : Check {
   static constexpr bool kAlwaysRuns = true;
-  // Other clients could see the command's effect before a message that this node has published for the connection. The
-  // messages of this node keep their order by themselves, and a script's writes precede its own messages anyway.
-  bool waits_for_own_messages(const Connection& c, const Dispatch& d) const {
+  // Other clients could see the command's effect before a message that this node has sent for the connection. This
+  // node's messages keep their order by themselves, and a write precedes its own events anyway. So a write of this node
+  // waits only for PUBLISH.
+  bool waits_for_own_messages(Connection& c, const Dispatch& d) const {
     if (c.bus_tickets.message == 0 || d.queueing) return false;
     const bool may_publish = d.runs_queue || commands::is_script_call(d.spec);
-    const bool follows = may_publish ? d.plan.forward : d.spec.has(commands::kWrite) && has_strict_order(c);
-    return follows && uses_.node_checks.waits_for_receipts(c.bus_tickets.message);
+    const bool is_ordered_write = d.spec.has(commands::kWrite) && has_strict_order(c);
+    if (!(d.plan.forward ? may_publish || is_ordered_write : is_ordered_write && c.routed.has_published)) return false;
+    if (uses_.node_checks.waits_for_receipts(c.bus_tickets.message)) return true;
+    c.routed.has_published = false;
+    return false;
   }
   bool applies(const Connection& c, const CommandSpec& /*spec*/, Slot slot) const {
-    if (!c.router) return !worker_.routes().served.contains(slot);
+    const bool is_served = worker_.routes().served.contains(slot);
+    if (!c.router) return !is_served;
     return worker_.config().router_read_from != config::ReadFrom::kPrimary || c.readonly || c.routed.gathers ||
-           c.bus_tickets.message != 0;
+           (c.bus_tickets.message != 0 && (c.routed.has_published || !is_served));
   }
   Admitted run(Connection& c, Dispatch& d) const {
     const CommandSpec& spec = d.spec;

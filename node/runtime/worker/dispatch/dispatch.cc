@@ -89,13 +89,16 @@ Dispatched Dispatcher::dispatch_plain(Connection& c, std::span<const std::string
 
 bool Dispatcher::run_out_of_turn(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
                                  resp::Buffer& out) {
-  if (node_.channels.has_monitors() ||
+  // Later writes at other nodes must wait for the receipts of its events, as a link's reply does.
+  const bool has_events = has_effect(spec.flags) && worker_.config().notify_keyspace_events != 0;
+  if (has_events || node_.channels.has_monitors() ||
       !uses_.partitions.take(PartitionSet::of(worker_.partition_index(slot)), PartitionGate::length_of(spec))) {
     return false;
   }
   uint64_t missing_room = 0;
   const bool has_run = uses_.admission.is_still_plain(c, spec, slot) &&
                        uses_.executor.execute(spec, args, slot, begin_plain(c, spec), &c, out, &missing_room);
+  c.note_published();
   uses_.unit_end.finish();
   worker_.held().end_command();
   return has_run;
@@ -202,6 +205,7 @@ Dispatched Dispatcher::run_dispatched(Connection& c, const Dispatch& d) {
     done = Dispatched::kLater;
   }
   c.note_published();
+  c.routed.has_published |= spec.has(commands::kPubsub) && c.bus_tickets.message != 0;
   if (target.runs_alone && c.has_outstanding() && c.held() == Hold::kNone) c.hold(Hold::kDrain);
   // As after a forwarded write, the invalidations precede the reply to the next command.
   if (c.router && c.tracking && c.tracking->broadcast) uses_.unit_end.send_broadcasts();
