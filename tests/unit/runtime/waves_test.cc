@@ -44,8 +44,8 @@ TEST(Waves, ReadsAskSeveralOwnersUpToTheNextWrite) {
 }
 
 TEST(Waves, ACommitPaysOnlyForManyShortWaves) {
-  const auto size_of_commit = [](const Commands& commands) {
-    const CommitChoice choice = choose_commit(commands.all());
+  const auto size_of_commit = [](const Commands& commands, size_t busy = 1) {
+    const CommitChoice choice = choose_commit(commands.all(), busy);
     return choice.pays ? choice.size : 0;
   };
   EXPECT_EQ(size_of_commit(Commands("ABCABCABC")), 9U);
@@ -53,6 +53,8 @@ TEST(Waves, ACommitPaysOnlyForManyShortWaves) {
   EXPECT_EQ(size_of_commit(Commands("ABCABCABAbcabcabcabc")), 9U);
   EXPECT_EQ(size_of_commit(Commands("AAABBBCCC")), 0U);
   EXPECT_EQ(size_of_commit(Commands("abcabcabc")), 0U);
+  EXPECT_EQ(size_of_commit(Commands("ABCABCABC"), 2), 0U);
+  EXPECT_EQ(size_of_commit(Commands("ABCABCABCABCABCABC"), 2), 18U);
   EXPECT_EQ(size_of_commit(Commands("ABCABCABC", 10'000)), 0U);
 }
 

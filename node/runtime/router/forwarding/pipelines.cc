@@ -20,7 +20,6 @@ constexpr size_t kKeptEntries = 4096;
 // A node keeps few long replies, so a write waits for such reads instead.
 constexpr size_t kLongReadBytes = 4096;
 constexpr uint8_t kReadsAfterLongOne = 64;
-constexpr size_t kMostBusyForCommit = 2;
 
 }  // namespace
 
@@ -184,11 +183,9 @@ Wave Pipelines::plan(Pipeline& p) {
     for (Upcoming* command : p.waiting()) command->owner = worker_.view().slots->owner[entry_of(command).slot.value];
   }
   const UpcomingCommands commands = p.waiting();
-  // The waves of many connections share their messages, and their transactions would meet each other's locks. The
-  // owners of a commit would send their keyspace events in any order.
-  if (p.without_commit == 0 && busy_ <= kMostBusyForCommit && isolates_commands(worker_) && !is_memory_tight() &&
-      worker_.config().notify_keyspace_events == 0) {
-    const CommitChoice choice = choose_commit(commands);
+  // The owners of a commit would send their keyspace events in any order.
+  if (p.without_commit == 0 && isolates_commands(worker_) && !is_memory_tight() && worker_.config().notify_keyspace_events == 0) {
+    const CommitChoice choice = choose_commit(commands, busy_);
     if (choice.pays) return {Wave::Kind::kCommit, choice.size};
     p.without_commit = choice.size;
   }

@@ -24,7 +24,10 @@ Wave next_wave(UpcomingCommands commands) {
   return reads > chain ? Wave{Wave::Kind::kReads, reads} : Wave{Wave::Kind::kChain, chain};
 }
 
-CommitChoice choose_commit(UpcomingCommands commands) {
+CommitChoice choose_commit(UpcomingCommands commands, size_t busy_pipelines) {
+  // The waves of several pipelines share their messages, while their transactions would meet each other's locks.
+  constexpr size_t kMostBusy = 4;
+  if (busy_pipelines > kMostBusy) return {.size = 1};
   // A commit costs about as much CPU time as eight waves, and each command in it an eighth of a wave more.
   constexpr size_t kLeastWaves = 8;
   constexpr size_t kLongWave = 8;
@@ -41,7 +44,7 @@ CommitChoice choose_commit(UpcomingCommands commands) {
     if (next > kLongWave) break;
     taken += next;
   }
-  return {.pays = waves >= kLeastWaves, .size = std::max<size_t>(taken, 1)};
+  return {.pays = waves >= kLeastWaves * busy_pipelines, .size = std::max<size_t>(taken, 1)};
 }
 
 }  // namespace guccho::runtime

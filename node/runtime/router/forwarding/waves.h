@@ -40,7 +40,7 @@ struct CommitChoice {
   bool pays = false;
   size_t size = 0;  // of the transaction, or else of the commands for which the question need not be asked again
 };
-// Whether one transaction costs less than the waves that it replaces.
-CommitChoice choose_commit(UpcomingCommands commands);
+// Whether one transaction costs less than the waves that it replaces. So many pipelines of the worker have commands.
+CommitChoice choose_commit(UpcomingCommands commands, size_t busy_pipelines);
 
 }  // namespace guccho::runtime
