@@ -73,8 +73,9 @@ void OutputGate::flush() {
   published_position_.store(std::min(first_position_, awaited_position_));
   wants_news_.store(true);
   if (node_.bus_outbox.confirmed() != confirmed_) return bus_advanced();
-  const bool may_have_news = aof_.version() != aof_version_ || members_.released() != released_ || has_awaited_writes();
-  if (may_have_news && take_released()) worker_.wake();
+  const bool has_news = aof_.version() != aof_version_ || members_.released() != released_ ||
+                        (has_awaited_writes() && has_released(awaited_position_));
+  if (has_news && take_released()) worker_.wake();
 }
 
 // The end of the stream leaves in the packet of the last reply. So a client that looks at its connection before the
@@ -264,12 +265,14 @@ void OutputGate::bus_advanced() {
   if (wants_news_.exchange(false)) worker_.wake();
 }
 
-bool OutputGate::take_released() {
+bool OutputGate::has_released(int64_t position) const {
   using Verdict = persistence::ReplyGate::Verdict;
-  const int64_t first = published_position_.load();
-  const Verdict by_files = aof_.judge(first, true);
-  if (by_files == Verdict::kWait || (by_files == Verdict::kSend && first > members_.released())) return false;
-  return wants_news_.exchange(false);
+  const Verdict by_files = aof_.judge(position, true);
+  return by_files != Verdict::kWait && (by_files != Verdict::kSend || position <= members_.released());
+}
+
+bool OutputGate::take_released() {
+  return has_released(published_position_.load()) && wants_news_.exchange(false);
 }
 
 }  // namespace guccho::runtime

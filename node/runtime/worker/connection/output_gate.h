@@ -81,6 +81,7 @@ class OutputGate {
   bool pass_with_copies(Connection& c, bool all_logged, size_t most);
   persistence::ReplyGate::Verdict judge_by_bus(Connection& c) const;
   void add_waiter(const Connection& c);
+  bool has_released(int64_t position) const;
   persistence::ReplyGate::Verdict judge(const Connection::Durability& d) const;
   persistence::ReplyGate::Verdict judge_writes(const Connection& c, uint64_t since) const;
 
