@@ -310,6 +310,9 @@ class Figures(Case):
         entry.call("CONFIG", "SET", "router-max-wait", 10000)
         with self.client(entry.directives["router-port"], ("BLPOP", "{c}none", 0)):
             self.moves(entry, "forwarded_blocked_clients")
+        # The write is hardly older than the reads behind it.
+        routed, pipeline = self.client(entry.directives["router-port"]), [("SET", "c", 3), ("GET", "a"), ("GET", "c"), ("GET", "a")]
+        until(lambda: routed.pipeline(pipeline) and counter(entry, "router_repeated_reads"), 30, "a read is repeated")
         with owner.connect() as link:  # a lock that its coordinator does not know
             link.pipeline([("CLUSTER", "ROUTER", "HELLO"), ("MULTI",),
                            ("MULTI", "TRYLOCK", 1, 0, "READ", entry.node_id(), 0, 0, 0, ""), ("EXISTS", "c"), ("EXEC",)])

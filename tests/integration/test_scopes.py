@@ -18,7 +18,6 @@ ARGUMENTS = {
     **dict.fromkeys(["evalsha", "evalsha_ro"], "63143b6f8007b98c53ca2149822777b3566f9241 1 a"),
     **dict.fromkeys(["lmpop", "msetex", "zmpop", "sintercard", "zdiff", "zinter", "zintercard", "zunion"], "1 a x"),
     **dict.fromkeys(["zdiffstore", "zinterstore", "zunionstore", "blmpop", "bzmpop"], "a 1 a x"),
-    **dict.fromkeys(["subscribe", "psubscribe"], "__keyevent@0__:set"),
     "xread": "STREAMS a 0", "xreadgroup": "GROUP g c STREAMS a 0", "scan": "0 COUNT 100000", "wait": "0 1", "waitaof": "0 0 1",
     "config|set": "maxmemory-policy noeviction", "script|load": "return", "script|exists": SHA, "script|show": SHA,
     "swapdb": "0 1", "shutdown": "ABORT", "client|unblock": str(2**62), "commandlog|len": "slow",
@@ -27,7 +26,8 @@ ARGUMENTS = {
 }
 NOT_SENT = {"sync": "its reply is no RESP", "psync": "likewise", "exec": "it goes where the queued keys are",
             "info": "it is what this test asks the nodes with",
-            "publish": "it travels on the bus, where other nodes do not count it as a command"}
+            **dict.fromkeys(["publish", "spublish", "subscribe", "psubscribe", "ssubscribe"],
+                            "it travels on the bus, where other nodes do not count it as a command")}
 # The client is at node 3, a replica of node 0. Nodes 0 to 2 are the primaries.
 REACHED = {
     "At its keys": {2}, "Over the cluster: key by key": {1, 2}, "Over the cluster: all primaries": {0, 1, 2},
