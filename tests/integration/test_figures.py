@@ -311,7 +311,8 @@ class Figures(Case):
         with self.client(entry.directives["router-port"], ("BLPOP", "{c}none", 0)):
             self.moves(entry, "forwarded_blocked_clients")
         # The write is hardly older than the reads behind it.
-        routed, pipeline = self.client(entry.directives["router-port"]), [("SET", "c", 3), ("GET", "a"), ("GET", "c"), ("GET", "a")]
+        routed = self.client(entry.directives["router-port"])
+        pipeline = [("SET", "c", 3), ("GET", "a"), ("GET", "c"), ("GET", "a")]
         until(lambda: routed.pipeline(pipeline) and counter(entry, "router_repeated_reads"), 30, "a read is repeated")
         with owner.connect() as link:  # a lock that its coordinator does not know
             link.pipeline([("CLUSTER", "ROUTER", "HELLO"), ("MULTI",),

@@ -4,7 +4,7 @@ import time
 
 from integration.lib.resp import ReplyError, encode
 from integration.lib.router import RouterCase
-from integration.lib.spans import A, B, BESIDE_A, C, counter, step
+from integration.lib.spans import BESIDE_A, A, B, C, counter, step
 from integration.lib.wait import hold, until
 
 SLOW_WRITE = """local function now() local t = redis.call('TIME') return t[1] * 1000 + t[2] / 1000 end

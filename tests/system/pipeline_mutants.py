@@ -23,7 +23,8 @@ SECONDS = 300  # of the judge, which stops at its first finding
 def find(tree: pathlib.Path, patch: pathlib.Path, jobs: int) -> str:
     header = planted.read_header(patch, {"what", "without"})
     planted.build(tree, "build/release", "guccho-node", jobs, "the mutant does not compile")
-    environment = dict(os.environ, GUCCHO_TEST_BINARIES=str(tree / "build/release/bin"), GUCCHO_PIPELINES_WITHOUT=header["without"])
+    environment = dict(os.environ, GUCCHO_TEST_BINARIES=str(tree / "build/release/bin"),
+                       GUCCHO_PIPELINES_WITHOUT=header["without"])
     began = time.monotonic()
     done = subprocess.run([str(planted.ROOT / "dev"), "pipelines", str(SECONDS), "1", "calm"], stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT, text=True, errors="replace", env=environment, check=False)

@@ -184,7 +184,8 @@ Wave Pipelines::plan(Pipeline& p) {
   }
   const UpcomingCommands commands = p.waiting();
   // The owners of a commit would send their keyspace events in any order.
-  if (p.without_commit == 0 && isolates_commands(worker_) && !is_memory_tight() && worker_.config().notify_keyspace_events == 0) {
+  if (p.without_commit == 0 && isolates_commands(worker_) && !is_memory_tight() &&
+      worker_.config().notify_keyspace_events == 0) {
     const CommitChoice choice = choose_commit(commands, busy_);
     if (choice.pays) return {Wave::Kind::kCommit, choice.size};
     p.without_commit = choice.size;
