@@ -30,6 +30,8 @@ endfunction()
 function(guccho_precompile name headers)
   # g++ can forget that precompiled headers are the system's, and then warns of their code.
   target_compile_options(${name} PRIVATE -Winvalid-pch "$<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds;-Wno-stringop-overflow>")
+  # It also takes the frame of each std::generator for a mismatched delete. ASan finds real ones.
+  target_compile_options(${name} PRIVATE "$<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>")
   target_link_libraries(${name} PRIVATE fmt::fmt)  # for the macros that the header was compiled with
   target_precompile_headers(${name} REUSE_FROM ${headers})
 endfunction()

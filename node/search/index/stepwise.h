@@ -8,8 +8,7 @@ namespace guccho::search {
 
 struct Pause {};
 // Each element is a pause. The arguments of such a function must outlive its work.
-// With the default allocator, GCC 16 warns of a mismatched delete.
-using Stepwise = std::generator<Pause, void, std::allocator<std::byte>>;
+using Stepwise = std::generator<Pause>;
 
 inline void run_to_end(Stepwise work) {
   for ([[maybe_unused]] const Pause pause : work) {
