@@ -41,21 +41,17 @@ class Listings(RouterCase):
         until(lambda: keys_beside(first, A) > keys_beside(second, B), 20, "the owners have the tentative writes")
         key = B.encode()
         waiting = [(self.raw(second), request, wanted) for request, wanted in (
-            (("KEYS", "*"), [key]), (("DBSIZE",), 1), (("RANDOMKEY",), key))]
+            (("KEYS", "*"), [key]), (("DBSIZE",), 1), (("RANDOMKEY",), key),
+            (("SCAN", 0, "COUNT", 1000), [b"0", [key]]))]
         waiting += [(self.enterContext(server.connect()), request, wanted) for server, request, wanted in (
             (first, ("KEYS", "*"), []), (first, ("RANDOMKEY",), None), (second, ("DBSIZE",), 1))]
         for client, request, _ in waiting:
             client.send(resp.encode(*request))
-        scanner = self.raw(first)
-        cursor, keys = scanner.call("SCAN", 0, "COUNT", 1000)
-        self.assertEqual(keys, [])
-        scanner.send(resp.encode("SCAN", cursor, "COUNT", 1000))
         self.assertRegex(str(first.ask("EVAL", "return redis.call('DBSIZE')", 1, BESIDE_A)), "TRYAGAIN")
         # Transactions on other slots go on.
         self.assertEqual(self.raw(first).call("DEL", BESIDE_A, key_in(5500, 10900, "other")), 0)
         until(lambda: self.raw(first).ask("SCRIPT", "KILL") == "OK", 20, "the script ends")
         self.assertEqual([client.read() for client, _, _ in waiting], [wanted for _, _, wanted in waiting])
-        self.assertNotIn(A.encode(), scanner.read()[1])
 
     def test_they_wait_for_prepared_writes_that_a_snapshot_has_undone(self):
         owner, decider = self.routed(2, 0, **CALM).servers

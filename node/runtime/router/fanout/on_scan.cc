@@ -19,7 +19,6 @@ struct Walk {
   uint64_t cursor = 0;
   std::string keys;  // as elements of a reply
   size_t count = 0;
-  NodeId last_node;
   std::string error;
 
   Slot slot() const { return store::ScanCursor::decode_short(cursor).slot; }
@@ -28,7 +27,6 @@ struct Walk {
   resp::Elements turn_page(const Call& call) {
     resp::Elements page(call.reply);
     cursor = commands::parse_cursor(resp::text_of(page.next())).value_or(0);
-    last_node = call.node;
     return resp::Elements(page.next());
   }
 
@@ -102,7 +100,8 @@ Steps ask_each_for_keys(Job& job, Walk& walk) {
 }  // namespace
 
 Steps scan(Job& job) {
-  // A page that ends with a node's slots goes on at the next node, so that few keys need one call as on one server.
+  // A node ends a page with its own slots, or before a locked one. The walk goes on, so that few keys need one call as
+  // on one server.
   constexpr int kMostPages = 16;
   const std::optional<uint64_t> cursor = commands::parse_cursor(job.command().args[1]);
   if (!cursor) co_return job.fail("ERR invalid cursor");
@@ -110,8 +109,7 @@ Steps scan(Job& job) {
   for (int page = 0; page < kMostPages; ++page) {
     co_await read_page(job, walk);
     if (!walk.error.empty()) co_return job.fail(walk.error);
-    const cluster::NodeView* next = job.view().owner_of(walk.slot());
-    if (walk.cursor == 0 || next == nullptr || next->id == walk.last_node ||
+    if (walk.cursor == 0 || job.view().owner_of(walk.slot()) == nullptr ||
         walk.count >= count_option(job.command().args))
       break;
   }
