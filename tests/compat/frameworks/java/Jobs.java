@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.redisson.Redisson;
 import org.redisson.config.Config;
 import org.springframework.data.redis.cache.RedisCacheManager;
+import org.springframework.data.redis.cache.RedisCacheWriter;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.data.redis.core.RedisTemplate;
 import org.springframework.data.redis.core.StringRedisTemplate;
@@ -43,7 +44,9 @@ public class Jobs {
   static Round springData() {
     var factory = connections();
     var template = new StringRedisTemplate(factory);
-    var cache = RedisCacheManager.create(factory).getCache("books");
+    // By default, put() and clear() return before their commands have run.
+    var writer = RedisCacheWriter.create(factory, settings -> settings.immediateWrites());
+    var cache = RedisCacheManager.builder(writer).build().getCache("books");
     return number -> {
       template.opsForValue().multiSet(VALUES);
       same(template.opsForValue().multiGet(List.of("a", "b", "c")), List.of("1", "2", "3"));

@@ -87,7 +87,7 @@ const frameworks = {
     return async () => {
       await keyv.setMany(names.map((name) => ({ key: name, value: name, ttl: 60000 })));
       same(await keyv.getMany(names), names);
-      same(await keyv.deleteMany(names.slice(10)), true);
+      same(await keyv.deleteMany(names.slice(10)), names.slice(10).map(() => true));
       same(await keyv.hasMany(names), names.map((_, n) => n < 10));
       await keyv.clear();
       same(await keyv.hasMany(names), names.map(() => false));
