@@ -2,6 +2,7 @@
 
 import math
 import random
+from pathlib import Path
 
 from integration.lib import moves
 from integration.lib.slots import slot_of
@@ -75,6 +76,16 @@ class Commands(TransferCase):
         self.assertEqual((self.texts("a", "TRIM"), self.node.call("TYPE", "d")), (["ad"], "trietype0"))
         self.assertEqual([self.node.call("FT.SUGDEL", "d", text) for text in ("AB", "Ab", "ab", "ac", "ad")], [0, 1, 1, 1, 1])
         self.assertEqual((self.node.call("EXISTS", "d"), self.node.call("FT.SUGLEN", "d"), self.texts("a")), (0, 0, []))
+
+    def test_a_write_without_a_payload_keeps_the_old_one_and_logs_it(self):
+        node = self.server(cluster=False, appendonly="yes", appendfsync="always")
+        node.call("FT.SUGADD", "d", "Oslo", 1, "PAYLOAD", "first")
+        node.call("FT.SUGADD", "d", "Oslo", 1, "PAYLOAD", "second")
+        node.call("FT.SUGADD", "d", "Oslo", 2, "INCR")
+        node.call("FT.SUGADD", "d", "Oslo", 2)
+        self.assertEqual(node.call("FT.SUGGET", "d", "os", "WITHPAYLOADS"), [b"Oslo", b"second"])
+        log = b"".join(path.read_bytes() for path in Path(node.directory).glob("appendonlydir/*.incr.aof"))
+        self.assertEqual(log.count(b"second"), 3, "a replica of an earlier release needs the payload each time")
 
     def test_extreme_scores_keep_the_order(self):
         for text, score in (("car", 1), ("cart", 4e12), ("card", 3e12), ("cars", 1), ("ab", -1), ("abcd", -1), ("xb", -1)):

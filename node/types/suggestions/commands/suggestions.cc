@@ -32,6 +32,13 @@ const Suggestion* find_suggestion(const store::Entry* entry, std::string_view te
   return entry != nullptr ? dictionary_of(*entry).find(text) : nullptr;
 }
 
+// A replica of an earlier release erases a payload that the command does not name.
+void replicate_with_payload(Context& c, std::string_view payload) {
+  std::vector<std::string_view> request(c.args.begin(), c.args.end());
+  request.insert(request.end(), {"PAYLOAD", payload});
+  c.replicate_as(request);
+}
+
 struct Query {
   Tolerance tolerance = Tolerance::kNone;
   size_t count = 5;
@@ -98,12 +105,14 @@ void sugadd(Context& c) {
   if (text.empty() || text.size() > kMaxTextBytes) return reply_size(c, entry);
 
   float score = to_score(*number);
-  if (const Suggestion* old = find_suggestion(entry, text); old != nullptr && increments)
-    score = to_score(double{score} + old->score);
+  const Suggestion* old = find_suggestion(entry, text);
+  if (old != nullptr && increments) score = to_score(double{score} + old->score);
+  const std::string kept_payload(old != nullptr && payload.empty() ? old->payload() : "");
   const bool is_new = entry == nullptr;
-  entry = put(c.data(), key, entry, text, score, payload);
+  entry = put(c.data(), key, entry, text, score, kept_payload.empty() ? payload : kept_payload);
   if (is_new) c.created(key.bytes);
   c.changed(key.bytes, 0, c.spec.name);
+  if (!kept_payload.empty()) replicate_with_payload(c, kept_payload);
   reply_size(c, entry);
 }
 
