@@ -87,6 +87,12 @@ class Commands(TransferCase):
         log = b"".join(path.read_bytes() for path in Path(node.directory).glob("appendonlydir/*.incr.aof"))
         self.assertEqual(log.count(b"second"), 3, "a replica of an earlier release needs the payload each time")
 
+    def test_a_long_fuzzy_prefix_takes_little_memory(self):
+        node = self.server(cluster=False, io_threads=1, memory_limit="64mb")
+        with node.connect() as client:
+            run_all(client, (("FT.SUGADD", "d", chr(0x4E00 + number), 1) for number in range(7000)))
+        self.assertEqual(node.call("FT.SUGGET", "d", "\ufdfa" * 130, "FUZZY"), [])
+
     def test_extreme_scores_keep_the_order(self):
         for text, score in (("car", 1), ("cart", 4e12), ("card", 3e12), ("cars", 1), ("ab", -1), ("abcd", -1), ("xb", -1)):
             self.node.call("FT.SUGADD", "d", text, score)

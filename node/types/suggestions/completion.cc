@@ -135,19 +135,28 @@ void for_each_character_after(const Tree& tree, std::string_view head, const Vis
   }
 }
 
-// Returns the prefixes that one edit makes of this one. None of them begins with another.
+bool has_completion(const Tree& tree, std::string_view prefix) {
+  const Suggestion* first = tree.first_after([prefix](const Suggestion& each) { return each.folded() < prefix; });
+  return first != nullptr && first->folded().starts_with(prefix);
+}
+
+// Returns the prefixes that one edit makes of this one, if they have a completion. None of them begins with another.
 std::vector<std::string> edited_prefixes(const Tree& tree, std::string_view prefix) {
   std::vector<std::string> edited;
+  std::string candidate;
+  const auto consider = [&](std::string_view head, std::string_view character, std::string_view tail) {
+    if (has_completion(tree, candidate.assign(head).append(character).append(tail))) edited.push_back(candidate);
+  };
   for (size_t at = 0; at < prefix.size();) {
     const std::string_view head = prefix.substr(0, at);
     const std::string_view from_here = prefix.substr(at);
     at += first_character(from_here).size();
     const std::string_view tail = prefix.substr(at);
-    edited.push_back(std::string(head).append(tail));
+    consider(head, "", tail);
     if (tail.empty()) break;  // The prefix without its last character stands for all other edits at the end.
     for_each_character_after(tree, head, [&](std::string_view character) {
-      edited.push_back(std::string(head).append(character).append(tail));
-      edited.push_back(std::string(head).append(character).append(from_here));
+      consider(head, character, tail);
+      consider(head, character, from_here);
     });
   }
   std::ranges::sort(edited);
