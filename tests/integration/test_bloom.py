@@ -3,6 +3,7 @@
 import struct
 
 from integration.lib import moves
+from integration.lib.payloads import of_version
 from integration.lib.slots import slot_of
 from integration.lib.transfer import Program, run_all, uri
 from integration.lib.transfer_case import TransferCase
@@ -112,6 +113,21 @@ class Commands(TransferCase):
                                ("error rate must be", ("BF.RESERVE", "f", 1, 10))):
             self.assertIn(words, str(node.ask(*request)))
         self.assertEqual(node.call("DBSIZE"), 0)
+
+    def test_a_filter_of_redisbloom_2_0_has_only_the_exponent_of_its_bits(self):
+        def number(value):
+            return b"\x02\x81" + value.to_bytes(8, "big")
+
+        def real(value):
+            return b"\x04" + struct.pack("<d", value)
+
+        self.node.call("BF.ADD", "new", "a")
+        version_3 = self.node.call("DUMP", "new")[:9] + b"\x03"
+        layer = [number(53), real(0.01), number(7), real(9.585), number(0), number(9), b"\x05\x40\x40" + b"\xff" * 64, number(1)]
+        body = b"".join([version_3, number(1), number(1), number(4), *layer, b"\0"])
+        self.node.call("RESTORE", "f", 0, of_version(body + bytes(10), 9))
+        self.assertEqual(self.node.call("BF.EXISTS", "f", "any"), 1)
+        self.assertIn(b"bytes:64 bits:512 ", self.node.call("BF.DEBUG", "f")[1])
 
     def test_a_damaged_chunk_changes_nothing(self):
         self.node.call("BF.INSERT", "f", "CAPACITY", 4, "ITEMS", *range(20))

@@ -44,6 +44,7 @@ class FilterReader final : public rdb::ValueReader {
     layer.bits_per_item = rdb::read_double_field(in);
     layer.bits = rdb::read_unsigned_field(in);
     layer.exponent = static_cast<uint8_t>(std::min<uint64_t>(rdb::read_unsigned_field(in), UINT8_MAX));
+    layer.fill_in_bits();
     const std::string short_bitmap = rdb::begin_string_field(in, kPieceBytes, long_);
     if (!in.whole()) return {};
     if (Status checked = check_layer(layer, shape_); !checked) return checked;

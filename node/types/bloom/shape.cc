@@ -127,6 +127,7 @@ Result<Shape> decode_header(std::string_view header) {
     layer.hashes = static_cast<uint32_t>(in.little_endian(4));
     layer.capacity = in.little_endian(8);
     layer.exponent = in.u8();
+    layer.fill_in_bits();
     if (Status s = check_layer(layer, shape); !s) return std::unexpected(s.error());
     if (bytes != layer.bytes()) return fail("a Bloom filter whose bytes and bits disagree");
     shape.layers.push_back(layer);

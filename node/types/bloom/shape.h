@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -50,6 +51,10 @@ struct LayerShape {
   uint64_t bytes() const { return bits / 8; }
   uint64_t used_bits() const { return exponent != 0 ? uint64_t{1} << exponent : bits; }
   bool is_full() const { return items >= capacity; }
+  // RedisBloom up to 2.0 knows only the exponent, and saves 0 as the number of bits.
+  void fill_in_bits() {
+    if (bits == 0 && exponent < std::numeric_limits<uint64_t>::digits) bits = used_bits();
+  }
 };
 
 struct Shape {
