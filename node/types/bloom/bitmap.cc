@@ -2,6 +2,7 @@
 #include "node/types/bloom/bitmap.h"
 
 #include <cstring>
+#include <utility>
 
 namespace guccho::bloom {
 
@@ -18,6 +19,13 @@ void Bitmap::add_page(uint64_t index, store::SlabAllocator& alloc) {
   pages_[index] = static_cast<char*>(std::memset(alloc.allocate(size), 0, size));
   missing_bytes_ -= size;
   footprint_ += store::SlabAllocator::footprint(size);
+}
+
+void Bitmap::free_page(uint64_t index, store::SlabAllocator& alloc) {
+  const size_t size = size_of_page(size_, index);
+  alloc.free(std::exchange(pages_[index], nullptr), size);
+  missing_bytes_ += size;
+  footprint_ -= store::SlabAllocator::footprint(size);
 }
 
 void Bitmap::defragment(const store::Structure::Move& move) {

@@ -52,6 +52,9 @@ class Bitmap {
     return pages_[index] + offset % kPageBytes;
   }
 
+  // The page exists.
+  void free_page(uint64_t index, store::SlabAllocator& alloc);
+
   void defragment(const store::Structure::Move& move);
   // Frees pages until `budget` is used up. Returns false once all is freed.
   bool drain(size_t& budget, store::SlabAllocator& alloc);

@@ -65,8 +65,12 @@ void Editor::set_bits(ItemHash hash) {
       Editor editor(keyspace, key, *keyspace.find(key));
       editor.begin_change();
       LayerShape& shape = editor.filter_.layers()[index].shape;
-      for (uint32_t i = 0; i < shape.hashes; ++i)
-        editor.set_byte({index, hash.bit(i, shape.used_bits()) / 8}, static_cast<uint8_t>(old[i]));
+      const Keyspace::Charge charge(keyspace, key.slot);
+      for (uint32_t i = 0; i < shape.hashes; ++i) {
+        const Place place{index, hash.bit(i, shape.used_bits()) / 8};
+        editor.set_byte(place, static_cast<uint8_t>(old[i]));
+        editor.filter_.free_page_if_blank(place, keyspace.allocator());
+      }
       --shape.items;
     });
   }
@@ -103,7 +107,10 @@ void Editor::write_within_page(Place place, std::string_view bytes) {
     const std::string_view old = journal->copy(page.empty() ? std::string(bytes.size(), '\0')
                                                             : page.substr(place.offset % kPageBytes, bytes.size()));
     journal->add([place, old](Keyspace& keyspace, const KeyRef& key) {
-      Editor(keyspace, key, *keyspace.find(key)).write(place, old);
+      Editor editor(keyspace, key, *keyspace.find(key));
+      editor.write(place, old);
+      const Keyspace::Charge charge(keyspace, key.slot);
+      editor.filter_.free_page_if_blank(place, keyspace.allocator());
     });
   }
   if (auto* walk = static_cast<PageWalk*>(filter_.walk())) {

@@ -78,6 +78,15 @@ char* Filter::writable(Place place, SlabAllocator& alloc) {
   return bytes;
 }
 
+void Filter::free_page_if_blank(Place place, SlabAllocator& alloc) {
+  Bitmap& bitmap = layers_[place.layer].bitmap;
+  const std::string_view page = bitmap.page(place.offset / kPageBytes);
+  if (page.empty() || !is_all_zero(page)) return;
+  const size_t before = bitmap.footprint();
+  bitmap.free_page(place.offset / kPageBytes, alloc);
+  footprint_ -= before - bitmap.footprint();
+}
+
 // With this unit, the snapshot walks each filter of more than 256 KiB, even if few of its pages exist.
 size_t Filter::elements() const {
   constexpr uint64_t kBytesPerElement = 256;

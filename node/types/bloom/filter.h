@@ -42,6 +42,7 @@ class Filter final : public store::Structure {
   void drop_last_layer(store::SlabAllocator& alloc);
   // The result is valid up to the end of its page.
   char* writable(Place place, store::SlabAllocator& alloc);
+  void free_page_if_blank(Place place, store::SlabAllocator& alloc);
 
   size_t elements() const override;
   size_t bytes() const override { return footprint_; }

@@ -45,7 +45,7 @@ void PageWalk::before_page_change(Place place) {
   if (Kept* kept = kept_for(place)) replace_notes_by_copy(*kept, place.layer, place.offset / kPageBytes);
 }
 
-// An undo may have dropped the layer since the cut. It has cleared the layer's bits first, which left notes.
+// An undo may have freed the page or its layer since the cut. It has cleared the bits first, which left notes.
 void PageWalk::replace_notes_by_copy(Kept& kept, uint32_t layer, uint64_t page) {
   kept_bytes_ -= kept.bytes();
   if (layer < filter_.layers().size()) kept.copy = filter_.layers()[layer].bitmap.page(page);

@@ -467,6 +467,22 @@ TEST(Undo, ALongStringGivesBackTheMemoryThatItGrewBy) {
   EXPECT_EQ(node.odd.used_bytes(), used);
 }
 
+TEST(Undo, AFilterGivesBackItsPagesAndASnapshotKeepsThem) {
+  TwoDatabases node;
+  node.run(words_of("BF.INSERT a CAPACITY 10000000 ITEMS old"));
+  const size_t used = node.odd.slot_bytes(key_slot("a"));
+  Journal journal(Journal::WhenFull::kThrow, always_room);
+  {
+    const Journal::Scope scope(&journal);
+    node.run(words_of("BF.MADD a 1 2 3 4 5 6 7 8 9"));
+    node.run(words_of("BF.LOADCHUNK a 900000 abc"));
+  }
+  CheckedSnapshot snapshot(node.odd);
+  journal.undo();
+  snapshot.finish();
+  EXPECT_EQ(node.odd.slot_bytes(key_slot("a")), used);
+}
+
 TEST(Undo, ASnapshotKeepsTheEndThatAnUndoCutsOffAString) {
   TwoDatabases node;
   node.run(words_of("SETRANGE a 3000000 x"));
