@@ -31,6 +31,16 @@ bool ask_for_room(Context& c, uint64_t bytes) {
   return true;
 }
 
+bool fits_maxmemory(const Context& c, uint64_t full_bytes) {
+  return c.config.maxmemory == 0 || full_bytes <= c.config.maxmemory || c.caller.from_primary;
+}
+
+bool check_fits_maxmemory(Context& c, uint64_t full_bytes) {
+  if (fits_maxmemory(c, full_bytes)) return true;
+  c.reply.error("OOM the value would be larger than 'maxmemory'");
+  return false;
+}
+
 bool check_room_to_pop(Context& c, const store::KeyRef& key, const store::Entry& entry, size_t count, size_t size,
                        uint64_t copies) {
   return count <= 1 || check_room(c, copies * count * (c.data(key).memory_usage(entry) / size + kReplyOverhead));

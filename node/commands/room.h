@@ -31,6 +31,11 @@ inline bool check_room(Context& c, uint64_t bytes) {
   return bytes < kOrdinary || ask_for_room(c, bytes);
 }
 
+// For a value that takes its memory by and by, up to `full_bytes`. A cache would evict all other keys for a value that
+// exceeds `maxmemory`. False after the error reply.
+bool check_fits_maxmemory(Context& c, uint64_t full_bytes);
+bool fits_maxmemory(const Context& c, uint64_t full_bytes);
+
 // For a string that is about to have at least `size` bytes.
 inline bool check_room_to_grow(Context& c, uint64_t old_size, uint64_t size) {
   return size <= old_size || check_room(c, size - old_size);

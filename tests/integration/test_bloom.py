@@ -114,6 +114,15 @@ class Commands(TransferCase):
             self.assertIn(words, str(node.ask(*request)))
         self.assertEqual(node.call("DBSIZE"), 0)
 
+    def test_a_further_layer_must_fit_maxmemory(self):
+        self.node.call("CONFIG", "SET", "maxmemory", "10mb")
+        self.node.call("BF.INSERT", "f", "CAPACITY", 1000, "ERROR", 1e-9, "EXPANSION", 32768, "ITEMS", *range(1000))
+        for request in (("BF.MADD", "f", 1, "new"),
+                        ("BF.INSERT", "g", "CAPACITY", 1000, "EXPANSION", 32768, "ITEMS", *range(1100))):
+            self.assertIn("maxmemory", str(self.node.ask(*request)))
+        self.assertEqual((self.node.call("BF.ADD", "f", 1), self.node.call("BF.CARD", "f")), (0, 1000))
+        self.assertEqual(self.node.call("DBSIZE"), 1)
+
     def test_a_filter_of_redisbloom_2_0_has_only_the_exponent_of_its_bits(self):
         def number(value):
             return b"\x02\x81" + value.to_bytes(8, "big")

@@ -33,24 +33,38 @@ bool is_expansion(int64_t expansion) {
   return expansion >= 0 && expansion <= kMaxExpansion;
 }
 
-// Returns the most memory that so many new items can take in the pages of `layer`, and in further layers.
-uint64_t growth_for(uint64_t items, Rules rules, LayerShape layer, uint64_t missing_bytes, uint64_t filter_bytes) {
-  uint64_t growth = std::min(missing_bytes, items * layer.hashes * kPageBytes);
-  while (layer.items + items > layer.capacity && !rules.has(Rules::kFixed)) {
+struct Growth {
+  uint64_t taken = 0;       // at most, by pages and the tables of further layers
+  uint64_t new_layers = 0;  // their size with all pages
+};
+
+// For so many new items in a filter that ends with `layer`.
+Growth growth_for(uint64_t items, Rules rules, LayerShape layer, uint64_t missing_bytes, uint64_t filter_bytes) {
+  Growth growth{.taken = std::min(missing_bytes, items * layer.hashes * kPageBytes)};
+  while (items != 0 && layer.items + items > layer.capacity && !rules.has(Rules::kFixed)) {
     items -= layer.is_full() ? 0 : layer.capacity - layer.items;
-    const std::optional<LayerShape> next = plan_next_layer(rules, layer, filter_bytes);
+    const std::optional<LayerShape> next = plan_next_layer(rules, layer, filter_bytes + growth.new_layers);
     if (!next) break;
     layer = *next;
-    filter_bytes += layer.bytes();
-    growth += Bitmap::footprint_when_empty(layer.bytes()) + std::min(layer.bytes(), items * layer.hashes * kPageBytes);
+    growth.new_layers += layer.bytes();
+    growth.taken +=
+        Bitmap::footprint_when_empty(layer.bytes()) + std::min(layer.bytes(), items * layer.hashes * kPageBytes);
   }
   return growth;
 }
 
-bool check_room_for_items(Context& c, const Filter& filter, size_t items) {
+bool check_room_for_items(Context& c, const Filter& filter, Items items) {
   const Layer& last = filter.layers().back();
-  return commands::check_room(
-      c, growth_for(items, filter.rules(), last.shape, last.bitmap.missing_bytes(), filter.bitmap_bytes()));
+  const auto plan = [&](uint64_t count) {
+    return growth_for(count, filter.rules(), last.shape, last.bitmap.missing_bytes(), filter.bitmap_bytes());
+  };
+  Growth growth = plan(items.size());
+  if (growth.new_layers != 0 && !commands::fits_maxmemory(c, filter.bitmap_bytes() + growth.new_layers)) {
+    const auto is_new = [&](std::string_view item) { return !filter.contains(ItemHash::of(item, filter.rules())); };
+    growth = plan(static_cast<uint64_t>(std::ranges::count_if(items, is_new)));
+  }
+  return (growth.new_layers == 0 || commands::check_fits_maxmemory(c, filter.bitmap_bytes() + growth.new_layers)) &&
+         commands::check_room(c, growth.taken);
 }
 
 // Returns null after an error reply.
@@ -60,8 +74,8 @@ store::Entry* create(Context& c, const store::KeyRef& key, const Settings& setti
     c.reply.error("ERR could not create filter");
     return nullptr;
   }
-  const uint64_t further_layers = growth_for(items, shape->rules, shape->layers.front(), 0, shape->bytes());
-  if (!check_room_for_filter(c, shape->bytes() + further_layers)) return nullptr;
+  const Growth growth = growth_for(items, shape->rules, shape->layers.front(), 0, shape->bytes());
+  if (!check_room_for_filter(c, shape->bytes() + growth.new_layers)) return nullptr;
   store::Entry* entry = Editor::create(c.data(), key, *shape);
   c.created(key.bytes);
   return entry;
@@ -114,7 +128,7 @@ void add_to_key(Context& c, const std::optional<Settings>& settings, Items items
   if (is_new) {
     entry = create(c, key, *settings, items.size());
     if (entry == nullptr) return;
-  } else if (!check_is_filter(c, entry) || !check_room_for_items(c, filter_of(*entry), items.size())) {
+  } else if (!check_is_filter(c, entry) || !check_room_for_items(c, filter_of(*entry), items)) {
     return;
   }
   if (add_items(c, Editor(c.data(), key, *entry), items, form)) note_change(c);

@@ -43,10 +43,7 @@ inline bool check_is_filter(Context& c, const store::Entry* entry) {
 
 // A new filter takes its pages later, but all of them must fit now. Returns false after an error reply.
 inline bool check_room_for_filter(Context& c, uint64_t bytes) {
-  if (c.config.maxmemory == 0 || bytes <= c.config.maxmemory || c.caller.from_primary)
-    return commands::check_room(c, bytes);
-  c.reply.error("OOM the filter is larger than 'maxmemory'");
-  return false;
+  return commands::check_fits_maxmemory(c, bytes) && commands::check_room(c, bytes);
 }
 
 // As in Redis, a write breaks a WATCH but publishes no keyspace event.
