@@ -78,6 +78,16 @@ class Refusals(ImportCase):
         Program("takeover", "--to", uri(node)).result()
         self.assertEqual((program.result()["skippedModuleCommands"], node.call("GET", "n")), (1, b"1"))
 
+    def test_a_write_without_an_effect_here_ends_the_import_and_the_next_one_copies_anew(self):
+        source, node = self.server(REDIS, cluster=False, rename_command="HSET JSON.SET", **AT_ONCE), self.server(cluster=False)
+        program = self.follow(source, node)
+        program.wait_following()
+        source.call("JSON.SET", "cart", "$", "{}")
+        source.call("JSON.SET", "cart", "$.a.b", 1)
+        self.assertRegex(program.error(), "does nothing here.*JSON.SET cart")
+        self.follow(source, node).wait_following()
+        self.assertEqual(node.call("HGET", "cart", "$.a.b"), b"1")
+
 
 class OrdinarySources(ImportCase):
     def test_a_read_only_user_scans_twice(self):

@@ -3,7 +3,7 @@
 from integration.lib.archive_case import ArchiveCase
 from integration.lib.marks import slow
 from integration.lib.transfer import uri
-from integration.test_restore import RestoreCase, aof, notes, rdb, string
+from integration.test_restore import RestoreCase, aof, notes, rdb, string, text
 
 MIB = 1 << 20
 SMALL_NODE = ("--replay-memory", 64)
@@ -32,6 +32,20 @@ class Aofs(RestoreCase):
             with self.subTest(lines[-1]):
                 command, key = lines[-1].split()[:2]
                 self.expect_refused(aof(*lines), f'to {command} "{key}". No key was changed')
+
+    def test_a_write_that_has_changed_something_only_at_the_source_deletes_nothing(self):
+        for line in ("JSON.SET cart $.a.b 5", "JSON.MERGE cart $.a.b 5", "JSON.MSET cart $.c 1 cart $.a.b 5",
+                     "JSON.ARRAPPEND cart $.a.b 5", "JSON.NUMINCRBY cart $.a.b 5"):
+            with self.subTest(line):
+                error = self.restore(aof("JSON.SET cart $ {}", line)).error()
+                self.assertRegex(error, f'does nothing here.* to {line.split()[0]} "cart". No key was changed')
+        # Guccho logs a JSON.MSET that has set only some of its paths.
+        base = rdb(b"\xfa" + text(b"guccho-workers") + text(b"1"))
+        self.restore(base + aof("JSON.SET cart $ {}", "JSON.MSET cart $.c 1 cart $.a.b 5")).result()
+        self.assertEqual(self.node.call("JSON.GET", "cart"), b'{"c":1}')
+
+    def test_a_newer_form_of_a_command_is_named(self):
+        self.expect_refused(aof("SET a 1", "PERSIST a NEWER"), '"PERSIST" with 2 arguments that end in "NEWER"')
 
     def test_a_selection_writes_nothing_either(self):
         place = self.place(aof("SET wanted 1", *REFUSED_LOGS[0]))

@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "node/resp/reply_reader.h"
 
 namespace guccho::transfer {
@@ -44,17 +46,19 @@ void CheckpointedBatch::open(Part& part) {
   feed_.add(part.slot, part.db, {"MULTI"});
   add_checkpoint(part, false);
   part.labels.clear();
+  part.with_required_effect.clear();
   append_label(part.labels, "CLUSTER", "INTAKEMARK");
 }
 
-void CheckpointedBatch::add(Slot slot, Database db, Arguments command) {
+void CheckpointedBatch::add(Slot slot, Database db, Arguments command, Effect effect) {
   if (!is_direct_ && !parts_.empty()) {
     Part& part = parts_[part_of_[slot.value]];
     open(part);
     if (std::exchange(part.db, db) != db) append_label(part.labels, "SELECT", std::to_string(db.value));
+    if (effect == Effect::kRequired) part.with_required_effect.push_back(part.labels.size() / kLabelBytes);
     append_label(part.labels, command[0], command[1]);
   }
-  feed_.add(slot, db, command);
+  feed_.add(slot, db, command, effect);
 }
 
 void CheckpointedBatch::leave_transactions() {
@@ -79,7 +83,7 @@ Status CheckpointedBatch::commit(Shards shards) {
 // No shard gets its EXEC before all shards have accepted their commands.
 void CheckpointedBatch::execute() {
   if (!feed_.settle()) return;
-  std::vector<std::pair<const Part*, Connection*>> running;
+  std::vector<std::pair<Part*, Connection*>> running;
   for (Part& part : parts_) {
     Connection* node = std::exchange(part.is_open, false) ? feed_.direct(part.slot, part.db) : nullptr;
     if (node != nullptr) running.emplace_back(&part, node);
@@ -92,7 +96,13 @@ void CheckpointedBatch::execute() {
   }
 }
 
-void CheckpointedBatch::check_replies(const Part& part, std::string_view replies) {
+// The next run then copies these slots anew, and does not resume behind a write that is missing.
+void CheckpointedBatch::withdraw_checkpoint(Part& part) {
+  add_checkpoint(part, false);
+  (void)feed_.call(part.slot, part.db, {"PING"});
+}
+
+void CheckpointedBatch::check_replies(Part& part, std::string_view replies) {
   const auto fail_for = [&](std::string_view error, std::string_view label) {
     feed_.fail_with(fail(fmt::format("{} answers: {}, to {}", part.shard->primary.address.str(), error,
                                      quoted_key(label.substr(0, label.find_last_not_of(' ') + 1)))));
@@ -103,10 +113,16 @@ void CheckpointedBatch::check_replies(const Part& part, std::string_view replies
     const std::string_view error = resp::text_of(replies);
     return fail_for(error.substr(error.starts_with(kAborted) ? kAborted.size() : 0), "EXEC");
   }
-  std::string_view labels = part.labels;
-  for (resp::Elements each(replies); each.left() > 0; labels.remove_prefix(std::min(labels.size(), kLabelBytes))) {
+  const std::string_view labels = part.labels;
+  size_t position = 0;
+  for (resp::Elements each(replies); each.left() > 0; ++position) {
     const std::string_view reply = each.next();
-    if (reply.starts_with('-')) fail_for(resp::text_of(reply), labels.substr(0, kLabelBytes));
+    const std::string_view label = labels.substr(std::min(labels.size(), position * kLabelBytes), kLabelBytes);
+    if (reply.starts_with('-')) fail_for(resp::text_of(reply), label);
+    if (std::ranges::binary_search(part.with_required_effect, position) && shows_no_effect(reply)) {
+      withdraw_checkpoint(part);  // it overwrites `replies`
+      return fail_for(kNoEffect, label);
+    }
   }
 }
 

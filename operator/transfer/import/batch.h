@@ -12,7 +12,7 @@ class CheckpointedBatch {
   // The caller advances `at`. It changes `slots` only after a commit.
   CheckpointedBatch(Feed& feed, Copy& copy, const SlotSet& slots, const Checkpoint& at);
 
-  void add(Slot slot, Database db, Arguments command);
+  void add(Slot slot, Database db, Arguments command, Effect effect = Effect::kOptional);
   // For steps that use the feed directly. The checkpoints are inexact from here to the commit.
   void leave_transactions();
 
@@ -26,13 +26,15 @@ class CheckpointedBatch {
     Slot slot;  // any slot of the shard
     Database db = {};
     bool is_open = false;
-    std::string labels = {};  // kLabelBytes for each queued command, to name one that fails
+    std::string labels = {};                        // kLabelBytes for each queued command, to name one that fails
+    std::vector<size_t> with_required_effect = {};  // positions of queued commands, ascending
   };
 
   void open(Part& part);
   void add_checkpoint(Part& part, bool is_exact);
   void execute();
-  void check_replies(const Part& part, std::string_view replies);
+  void withdraw_checkpoint(Part& part);
+  void check_replies(Part& part, std::string_view replies);
 
   Feed& feed_;
   Copy& copy_;

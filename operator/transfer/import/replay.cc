@@ -30,8 +30,12 @@ bool is_skipped(const commands::CommandSpec* spec, Arguments command) {
 
 }  // namespace
 
-void Replay::write(Slot slot, Arguments command) {
-  batch_ != nullptr ? batch_->add(slot, db_, command) : feed_.add(slot, db_, command);
+Effect Replay::effect_of(const commands::CommandSpec& spec) const {
+  return must_have_effect(origin_, spec) ? Effect::kRequired : Effect::kOptional;
+}
+
+void Replay::write(Slot slot, Arguments command, Effect effect) {
+  batch_ != nullptr ? batch_->add(slot, db_, command, effect) : feed_.add(slot, db_, command, effect);
 }
 
 Feed& Replay::direct_feed() {
@@ -46,8 +50,10 @@ bool Replay::may_be_for_a_move(const commands::CommandSpec* spec, Arguments comm
 
 Result<Replay::Outcome> Replay::apply(const commands::CommandSpec* spec, Arguments command, const SlotSet& slots) {
   if (is_skipped(spec, command)) return Outcome::kDone;
-  if (spec == nullptr || !commands::arity_fits(*spec, command.size())) {
-    return fail(fmt::format("the source has run {}, which Guccho lacks", quoted_key(command[0])));
+  if (spec == nullptr) return fail(fmt::format("the source has run {}, which Guccho lacks", quoted_key(command[0])));
+  if (!commands::arity_fits(*spec, command.size())) {
+    return fail(fmt::format("the source has run {} with {} arguments that end in {}, and Guccho lacks that form",
+                            quoted_key(command[0]), command.size() - 1, quoted_key(command.back())));
   }
   if (spec->keys.empty() || !commands::find_keys(*spec, command, keys_) || keys_.empty()) {
     return apply_without_keys(*spec, command, slots);
@@ -69,7 +75,7 @@ Result<Replay::Outcome> Replay::apply(const commands::CommandSpec* spec, Argumen
     for (const std::vector<std::string_view>& each : translated) write(first, each);
   } else if (ours == keys_.size() && is_one_shard) {
     const std::vector<std::string_view> shorter = commands::without_producer(command);
-    write(first, shorter.empty() ? command : shorter);
+    write(first, shorter.empty() ? command : shorter, effect_of(*spec));
   } else if (!spec->for_one_key.empty()) {
     write_key_by_key(*spec, command, slots);
   } else if (ours != keys_.size()) {
@@ -89,7 +95,7 @@ void Replay::write_key_by_key(const commands::CommandSpec& spec, Arguments comma
     const Arguments share = command.subspan(key.index, std::min<size_t>(spec.key_step, command.size() - key.index));
     words.assign({spec.for_one_key});
     words.insert(words.end(), share.begin(), share.end());
-    write(slot, words);
+    write(slot, words, effect_of(spec));
   }
 }
 
@@ -128,7 +134,7 @@ Result<Replay::Outcome> Replay::apply_without_keys(const commands::CommandSpec& 
 
 void Replay::apply_over_shards(const commands::CommandSpec& spec, Arguments command) {
   if (batch_ != nullptr) batch_->leave_transactions();
-  if (spec.split_move == nullptr) return run_beside_copies(command);
+  if (spec.split_move == nullptr) return run_beside_copies(command, effect_of(spec));
   const commands::ElementMove move = spec.split_move(command);
   const Slot source = key_slot(command[1]);
   const Slot destination = key_slot(move.destination);
@@ -141,7 +147,7 @@ void Replay::apply_over_shards(const commands::CommandSpec& spec, Arguments comm
 }
 
 // The command runs at the shard of its destination, on copies of the keys of other shards.
-void Replay::run_beside_copies(Arguments command) {
+void Replay::run_beside_copies(Arguments command, Effect effect) {
   const auto is_written = [](const commands::KeyPosition& key) { return (key.flags & commands::kKeyRO) == 0; };
   const auto destination = std::find_if(keys_.rbegin(), keys_.rend(), is_written);
   if (destination == keys_.rend()) return;
@@ -153,7 +159,7 @@ void Replay::run_beside_copies(Arguments command) {
     words[key.index] = fmt::format("{{{}}}guccho-import:{}", name_in_slot(home), command[key.index]);
     copy_key(command[key.index], words[key.index]);
   }
-  feed_.add(home, db_, std::vector<std::string_view>(words.begin(), words.end()));
+  feed_.add(home, db_, std::vector<std::string_view>(words.begin(), words.end()), effect);
   for (const commands::KeyPosition& key : keys_) {
     if (is_written(key)) copy_key(words[key.index], command[key.index]);
   }

@@ -32,13 +32,14 @@ class Replay {
 
  private:
   bool passes(std::string_view key) const { return !filter_ || filter_(key); }
-  void write(Slot slot, Arguments command);
+  void write(Slot slot, Arguments command, Effect effect = Effect::kOptional);
   // For a step that needs replies, or that concerns whole shards.
   Feed& direct_feed();
   Result<Outcome> apply_without_keys(const commands::CommandSpec& spec, Arguments command, const SlotSet& slots);
+  Effect effect_of(const commands::CommandSpec& spec) const;
   void apply_over_shards(const commands::CommandSpec& spec, Arguments command);
   void write_key_by_key(const commands::CommandSpec& spec, Arguments command, const SlotSet& slots);
-  void run_beside_copies(Arguments command);
+  void run_beside_copies(Arguments command, Effect effect);
   void copy_key(std::string_view from, std::string_view to);
 
   Feed& feed_;

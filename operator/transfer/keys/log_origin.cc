@@ -32,13 +32,15 @@ bool is_at_root(Arguments command) {
 }
 
 // The JSON writes whose meaning on other servers is known here.
-enum class JsonWrite : uint8_t { kSet, kDelete, kOther };
+enum class JsonWrite : uint8_t { kSet, kDelete, kIncrement, kOther };
 struct KnownWrite {
   std::string_view name;
   JsonWrite kind;
 };
-constexpr KnownWrite kKnownWrites[] = {
-    {"json.set", JsonWrite::kSet}, {"json.del", JsonWrite::kDelete}, {"json.forget", JsonWrite::kDelete}};
+constexpr KnownWrite kKnownWrites[] = {{"json.set", JsonWrite::kSet},
+                                       {"json.del", JsonWrite::kDelete},
+                                       {"json.forget", JsonWrite::kDelete},
+                                       {"json.numincrby", JsonWrite::kIncrement}};
 
 JsonWrite kind_of(const commands::CommandSpec& spec) {
   const auto* known = std::ranges::find(kKnownWrites, spec.name, &KnownWrite::name);
@@ -66,7 +68,13 @@ bool writes_foreign_data(LogOrigin origin, Arguments command) {
 
 bool has_foreign_meaning(LogOrigin origin, const commands::CommandSpec* spec, Arguments command) {
   if (origin != LogOrigin::kValkey || !is_json_write(spec)) return false;
-  return !is_at_root(command) || kind_of(*spec) == JsonWrite::kOther;
+  return !is_at_root(command) || (kind_of(*spec) != JsonWrite::kSet && kind_of(*spec) != JsonWrite::kDelete);
+}
+
+// The meaning of a module's command can depend on the source's settings, such as json-auto-create-deep-paths.
+bool must_have_effect(LogOrigin origin, const commands::CommandSpec& spec) {
+  if (origin == LogOrigin::kGuccho || origin == LogOrigin::kValkey || !spec.name.contains('.')) return false;
+  return spec.has(commands::kDenyOom) || kind_of(spec) == JsonWrite::kIncrement;
 }
 
 std::vector<std::vector<std::string_view>> translate(LogOrigin origin, const commands::CommandSpec& spec,

@@ -20,6 +20,8 @@ LogOrigin origin_after_field(LogOrigin known, std::string_view name, std::string
 bool writes_foreign_data(LogOrigin origin, Arguments command);
 // True if Guccho has no commands that are known to have this one's effect.
 bool has_foreign_meaning(LogOrigin origin, const commands::CommandSpec* spec, Arguments command);
+// True if the source logs this write only when it has changed something, and its reply tells whether it did so here.
+bool must_have_effect(LogOrigin origin, const commands::CommandSpec& spec);
 // Returns the commands that have its effect here, or none if it runs as it is. They refer to `command`.
 std::vector<std::vector<std::string_view>> translate(LogOrigin origin, const commands::CommandSpec& spec,
                                                      Arguments command);

@@ -42,6 +42,10 @@ bool is_passing_refusal(const Error& error) {
                              [&](std::string_view code) { return is_reply(error, code); });
 }
 
+bool shows_no_effect(std::string_view reply) {
+  return reply == "$-1\r\n" || reply == "*0\r\n" || reply == "$2\r\n[]\r\n";
+}
+
 Feed::Feed(const Cluster& cluster, const std::vector<Shard>& shards, Attempt& attempt, Mode mode)
     : attempt_(attempt), mode_(mode) {
   for (const Shard& shard : shards) {
@@ -99,10 +103,12 @@ void Feed::add(Slot slot, Database db, const resp::RequestBuilder& request) {
   send_if_full(lane);
 }
 
-void Feed::add(Slot slot, Database db, Arguments request) {
+void Feed::add(Slot slot, Database db, Arguments request, Effect effect) {
   if (!status_) return;
   Lane& lane = lanes_[lane_of_[slot.value]];
-  resp::append_request(batch_for(lane, db).bytes, request);
+  Batch& batch = batch_for(lane, db);
+  resp::append_request(batch.bytes, request);
+  if (effect == Effect::kRequired) batch.with_required_effect.push_back(batch.requests - 1);
   send_if_full(lane);
 }
 
@@ -137,13 +143,16 @@ void Feed::advance(Lane& lane) {
   if (mode_ == Mode::kRehearsal) keep_alive();
   if (status_) fail_with(lane.node.write(lane.filling.bytes.view()));
   for (size_t i = 0; i < lane.sent.requests && status_; ++i) {
-    const Result<std::string_view> reply = lane.node.reply();
+    Result<std::string_view> reply = lane.node.reply();
+    if (reply && std::ranges::binary_search(lane.sent.with_required_effect, i) && shows_no_effect(*reply))
+      reply = fail(fmt::format("{} answers: {}", lane.node.name(), kNoEffect));
     if (reply || is_tolerated(reply.error())) continue;
     const std::string request = lane.node.is_broken() ? "" : ", to " + describe_request(lane.sent.bytes.view(), i);
     fail_with(fail(reply.error().text + request));
   }
   std::swap(lane.sent, lane.filling);
   lane.filling.requests = 0;
+  lane.filling.with_required_effect.clear();
   lane.filling.bytes.clear();
   lane.filling.bytes.shrink(4 * kBatchBytes);
 }

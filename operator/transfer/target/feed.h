@@ -20,6 +20,15 @@ inline constexpr std::string_view kTooSmall = "the cluster is too small: ";
 // A node answers so while the cluster changes.
 bool is_passing_refusal(const Error& error);
 
+// What the reply to a write must show.
+enum class Effect : bool { kOptional, kRequired };
+// Whether a write has found no place to write to: its reply is null, or an empty list of results.
+bool shows_no_effect(std::string_view reply);
+// It stands in the place of a node's error.
+inline constexpr std::string_view kNoEffect =
+    "a write that does nothing here, although the source has logged it (Guccho lacks Redis' "
+    "json-auto-create-deep-paths)";
+
 // The first error stays, and makes all further steps do nothing. It gives the attempt up unless the cluster is
 // changing.
 class Feed {
@@ -37,7 +46,7 @@ class Feed {
   bool has_one_shard() const { return lanes_[lane_of_[0]].slots.size() == kSlotCount; }
 
   void add(Slot slot, Database db, const resp::RequestBuilder& request);
-  void add(Slot slot, Database db, Arguments request);
+  void add(Slot slot, Database db, Arguments request, Effect effect = Effect::kOptional);
   void add(Slot slot, Database db, Words request) { add(slot, db, Arguments(request.begin(), request.size())); }
   // `tolerated`: an error reply with this text counts as done.
   void add_to_all(Arguments request, std::string_view tolerated = {});
@@ -64,6 +73,7 @@ class Feed {
   struct Batch {
     resp::Buffer bytes;
     size_t requests = 0;
+    std::vector<size_t> with_required_effect;  // positions of requests, ascending
   };
   struct Lane {
     Connection node;
