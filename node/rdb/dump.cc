@@ -1,10 +1,13 @@
 // Framing one value.
 #include "node/rdb/dump.h"
 
+#include <fmt/core.h>
+
 #include <optional>
 
 #include "node/base/crc.h"
 #include "node/rdb/format.h"
+#include "node/rdb/module_fields.h"
 #include "node/rdb/writer.h"
 
 namespace guccho::rdb {
@@ -66,11 +69,27 @@ bool is_newer(std::string_view payload) {
   return payload.size() >= kFooterBytes && version_of(payload) > kWrittenVersion;
 }
 
-bool is_dump(std::string_view payload, bool may_be_later) {
+bool is_dump(std::string_view payload) {
   if (payload.size() < kFooterBytes) return false;
   const std::string_view checked = payload.substr(0, payload.size() - 8);
-  return (may_be_later || can_read_version(version_of(payload))) &&
-         little_endian(payload.substr(checked.size())) == crc64(0, checked);
+  return little_endian(payload.substr(checked.size())) == crc64(0, checked);
+}
+
+std::string name_unknown_type(std::string_view payload) {
+  Input in(payload.substr(0, payload.size() - kFooterBytes));
+  const uint8_t type = in.u8();
+  const uint64_t id = type == static_cast<uint8_t>(ValueType::kModule) ? in.length() : 0;
+  if (!in.whole()) return {};
+  if (id != 0) {
+    if (find_module_form(id) != nullptr) return {};
+    return fmt::format("the module type {} in version {}", module_type_name(id), version_in_module_id(id));
+  }
+  const auto version = static_cast<int>(version_of(payload));
+  const TypeInfo* info = type_info(type, known_version_for(version));
+  // A known version has no further types, so such a payload is damaged.
+  if (info == nullptr && known_version_for(version) == version) return {};
+  if (info == nullptr) return fmt::format("type {} of RDB version {}", type, version);
+  return info->shape == Shape::kUnsupported ? fmt::format("type {} ({})", type, info->name) : "";
 }
 
 Result<Record> restore(std::string_view payload, Duplicates duplicates, const LoadPart& load_part) {

@@ -16,9 +16,10 @@ std::string dump(const store::Entry& entry, bool compress = true);
 // Makes a payload of a type byte and a value.
 void append_footer(std::string& payload, int version);
 
-// Whether version and checksum are fine: what is checked before the value is looked at. A primary
-// `may_be_later` than all known versions, as its full sync may.
-bool is_dump(std::string_view payload, bool may_be_later = false);
+// Whether the checksum is right. Any version will do, since a later one only adds types.
+bool is_dump(std::string_view payload);
+// For a payload that restore() has refused: names its type if this version lacks that type. Otherwise it is empty.
+std::string name_unknown_type(std::string_view payload);
 
 // Whether the payload, also one of FUNCTION DUMP, has a version that Redis 7.0 refuses.
 bool is_newer(std::string_view payload);

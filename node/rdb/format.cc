@@ -23,6 +23,7 @@ constexpr TypeInfo kUnsupportedTypes[] = {
     {32, "hash with a template, of Redis 8.10", Shape::kUnsupported},
     {242, "template of hashes, of Redis 8.10", Shape::kUnsupported},
     {.type = 23, .name = "path hash, of Valkey 9.2", .shape = Shape::kUnsupported, .of_valkey = true},
+    {.type = 24, .name = "set with members that expire, of Valkey", .shape = Shape::kUnsupported, .of_valkey = true},
     {243, "a module's metadata of a key", Shape::kUnsupported},
 };
 

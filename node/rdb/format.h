@@ -19,10 +19,11 @@
 // then field, value and expiry (i64 little-endian, -1: none). Opcode 243 is an import of slots that is under way: its
 // name, a count, and the first and last slot of as many ranges.
 //
-// A later version only adds records. So its files are read as those of the newest known version, and a record that
-// this does not have is refused.
+// A later version only adds records. So its files and payloads are read as those of the newest known version, and a
+// record that this does not have is refused.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <string_view>
@@ -37,8 +38,9 @@ inline constexpr int kTimedFieldsVersion = 12;
 inline constexpr int kNewestReadVersion = 14;
 inline constexpr int kValkeyFormatVersion = 80;
 
-constexpr bool can_read_version(uint64_t version) {
-  return version <= kNewestReadVersion || version == kValkeyFormatVersion;
+// The version as which data of this version is read.
+constexpr int known_version_for(int version) {
+  return version >= kValkeyFormatVersion ? kValkeyFormatVersion : std::min(version, kNewestReadVersion);
 }
 
 // In whose form hashes with fields that expire are written. Neither server reads the other's.

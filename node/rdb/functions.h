@@ -17,7 +17,7 @@ void append_function(std::string& out, std::string_view code);
 
 // The end of a payload, also that of DUMP.
 void append_payload_footer(std::string& payload);
-// What is before the footer; nothing when its version is newer than what we read or the checksum is wrong.
+// What is before the footer; nothing when the checksum is wrong.
 std::optional<std::string_view> payload_body(std::string_view payload);
 
 // The code of each library of a payload's body, which must hold nothing else.

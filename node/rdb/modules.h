@@ -1,6 +1,8 @@
 // How RDB stores the data of a Redis module: the ID of a type, then tagged fields up to an end tag.
 #pragma once
 
+#include <string>
+
 #include "node/rdb/format.h"
 
 namespace guccho::rdb {
@@ -15,6 +17,8 @@ constexpr uint64_t module_id(std::string_view name, uint64_t version) {
   for (const char letter : name) id = id << 6 | kModuleLetters.find(letter);
   return id << 10 | version;
 }
+
+std::string module_type_name(uint64_t id);
 
 // With this form, a codec claims the values of a module's type. Its reader begins at the ID.
 constexpr TypeInfo module_form(uint64_t id, store::Type type, std::string_view name,

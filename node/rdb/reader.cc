@@ -48,7 +48,7 @@ Result<size_t> Reader::feed(std::string_view bytes) {
 }
 
 Status Reader::read_value(std::string_view type_and_value, int version) {
-  version_ = version >= kValkeyFormatVersion ? kValkeyFormatVersion : std::min(version, kNewestReadVersion);
+  version_ = known_version_for(version);
   if (type_and_value.empty()) return fail("rdb: an empty payload");
   if (Status s = start_value(static_cast<uint8_t>(type_and_value.front())); !s) return s;
   buffer_.assign(1, '\0');  // the length of an empty key
@@ -146,6 +146,11 @@ Status Reader::read_unit(Input& in) {
 Status Reader::read_header(Input& in) {
   const std::string_view header = in.take(9);
   if (in.short_of_bytes()) return {};
+  if (header.starts_with("VCS")) {
+    return fail(
+        "the file has the stream compression of Valkey 9.2, which this version does not support. "
+        "Set `rdbcompression yes` at that server, and save again");
+  }
   const bool valkey = header.starts_with("VALKEY");
   if (!valkey && !header.starts_with("REDIS")) return fail("not an RDB: no \"REDIS\" at its start");
   int version = 0;

@@ -11,12 +11,6 @@
 namespace guccho::rdb {
 namespace {
 
-std::string module_type_name(uint64_t id) {
-  std::string name;
-  for (int shift = 58; shift >= 10; shift -= 6) name += kModuleLetters[(id >> shift) & 63];
-  return name;
-}
-
 // Reads the head of a string, and returns the number of bytes that follow it.
 uint64_t read_string_head(Input& in) {
   const uint8_t first = in.peek_u8();
@@ -30,6 +24,12 @@ uint64_t read_string_head(Input& in) {
 }
 
 }  // namespace
+
+std::string module_type_name(uint64_t id) {
+  std::string name;
+  for (int shift = 58; shift >= 10; shift -= 6) name += kModuleLetters[(id >> shift) & 63];
+  return name;
+}
 
 bool ModuleData::has_search_indexes() const {
   constexpr std::string_view kOfSearch[] = {"ft_index0", "scdtype00", "Vk-Search", "SchMgr-VS"};

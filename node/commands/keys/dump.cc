@@ -121,7 +121,7 @@ void restore(Context& c) {
   if (there && !o.replace) return c.reply.error("BUSYKEY Target key name already exists.");
   const auto expiry = read_ttl(c, o.absolute);
   if (!expiry) return;
-  if (!rdb::is_dump(c.arg(3), c.caller.from_primary)) return c.reply.error("ERR DUMP payload version or checksum are wrong");
+  if (!rdb::is_dump(c.arg(3))) return c.reply.error("ERR DUMP payload version or checksum are wrong");
   if (has_memory_limit(c) && !check_room(c, bytes_to_restore(c.arg(3)))) return;
   const bool is_expired = expiry->when && already_expired(c, *expiry->when);
   const auto load_part = [&](rdb::Record&& part) {
@@ -133,7 +133,8 @@ void restore(Context& c) {
       there || is_expired ? rdb::restore(c.arg(3)) : rdb::restore(c.arg(3), rdb::Duplicates::kLeftToLoad, load_part);
   if (!record) {
     if (!there) c.data(key).erase(key);
-    return c.reply.error("ERR Bad data format");
+    const std::string type = rdb::name_unknown_type(c.arg(3));
+    return c.reply.error("ERR Bad data format" + (type.empty() ? "" : ": this version does not support " + type));
   }
 
   if (is_expired) {

@@ -1,4 +1,6 @@
 // DUMP and RESTORE, LATENCY and MEMORY: what is replicated, which events there are, what the replies are made of.
+#include "node/rdb/dump.h"
+
 #include "tests/unit/commands/harness.h"
 
 namespace guccho::commands {
@@ -66,6 +68,26 @@ TEST(Restore, ARefusedPayloadLeavesTheKey) {
   EXPECT_EQ(restore(node, {"s", "0", payload, "REPLACE"}), "-ERR DUMP payload version or checksum are wrong|");
   EXPECT_EQ(node.run("GET s"), "$5|hello|");
   EXPECT_EQ(restore(node, {"s", "0", payload}), "-BUSYKEY Target key name already exists.|");
+}
+
+TEST(Restore, ALaterVersionIsRefusedOnlyForItsNewTypes) {
+  using namespace std::string_literals;
+  Node node;
+  const auto restored = [&node](std::string body, int version) {
+    rdb::append_footer(body, version);
+    return restore(node, {"k", "0", body, "REPLACE"});
+  };
+  for (const int version : {15, 81}) {
+    EXPECT_EQ(restored("\0\1v"s, version), "+OK|");
+    EXPECT_EQ(node.take_replicated(), "RESTORE k 0 " + dumped(node, "k") + " REPLACE");
+  }
+  const std::string refusal = "-ERR Bad data format: this version does not support ";
+  EXPECT_EQ(restored("\x1c\1v", 15), refusal + "type 28 (array)|");
+  EXPECT_EQ(restored("\x18\1v", 81), refusal + "type 24 (set with members that expire, of Valkey)|");
+  EXPECT_EQ(restored("\x63\1v", 16), refusal + "type 99 of RDB version 16|");
+  EXPECT_EQ(restored("\7\2\0"s, 15), refusal + "the module type AAAAAAAAA in version 2|");
+  EXPECT_EQ(restored("\0\2v"s, 15), "-ERR Bad data format|");
+  EXPECT_EQ(node.run("GET k"), "$1|v|");
 }
 
 // What XSETID may do to a stream is no reason for anyone to refuse it.

@@ -155,7 +155,7 @@ TEST_F(Json, RestoreReadsTextAndCbor) {
                                          {4, "\x9b\xff\xff\xff\xff\xff\xff\xff\xff"},
                                          {4, "\xa1\x01\x01"},
                                          {4, "\xf9\x7c\x01"}})
-    EXPECT_EQ(restored(version, content), "-ERR Bad data format|");
+    EXPECT_TRUE(restored(version, content).starts_with("-ERR Bad data format")) << content;
   EXPECT_EQ(run({"JSON.GET", "d"}), "[[-2],[1.0]]");
 }
 

@@ -362,6 +362,9 @@ TEST(RdbTest, RefusalsNameWhatAndWhere) {
   } cases[] = {
       {"HELLO0010", "rdb: offset 0: not an RDB: no \"REDIS\" at its start"},
       {"REDIS00x0", "rdb: offset 0: not an RDB: its version is not a number"},
+      {"VCS\1\1\0\1\4\x22"s,
+       "rdb: offset 0: the file has the stream compression of Valkey 9.2, which this version does not support. Set "
+       "`rdbcompression yes` at that server, and save again"},
       {"REDIS0000", "rdb: offset 0: there is no RDB version REDIS0000"},
       {"REDIS0099\x63\x01k"s, "rdb: offset 9: REDIS0099 has a record of type 99, which this version does not know"},
       {"REDIS0015\xf2", "rdb: offset 9: type 242 (template of hashes, of Redis 8.10) is not supported by this version"},
