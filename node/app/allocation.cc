@@ -1,5 +1,5 @@
-// The node's operator new and operator delete. They announce each allocation, and charge it to the reservation whose
-// work runs on this thread. So no code has to estimate its own memory.
+// The node's operator new and operator delete. They announce each allocation to the meter of the running command, and
+// charge it to the reservation whose work runs on this thread. So no code has to estimate its own memory.
 #include <malloc.h>
 
 #include <cstdlib>
@@ -18,9 +18,9 @@ size_t size_of_block(void* block) {
 
 // A new block is not resident yet, so it may still be refused.
 void* allocate_block(size_t bytes) {
+  guccho::claim_growth(bytes);
   void* block = std::malloc(bytes);
   if (block == nullptr) throw std::bad_alloc();
-  guccho::note_growth(bytes);
   if (MemoryReservation* reservation = MemoryReservation::running()) [[unlikely]] {
     try {
       reservation->charge(size_of_block(block));

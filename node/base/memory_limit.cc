@@ -56,6 +56,15 @@ void publish_pressure() {
   store_if_changed(detail::memory_gauge.reply_allowance, allowance);
 }
 
+void report_growth(size_t claimed) {
+  const size_t growth = std::exchange(unreported_growth, 0);
+  if (memory_limit() == 0) return;
+  const uint64_t estimate = taken_bytes.fetch_add(growth) + growth;
+  const bool is_near_limit = estimate + promised_bytes.load() > memory_lines().rest;
+  if (is_near_limit) measure_memory();
+  if (GrowthMeter* meter = GrowthMeter::innermost()) meter->note_step({growth, claimed, is_near_limit});
+}
+
 }  // namespace
 
 void set_memory_limit(uint64_t bytes) {
@@ -96,7 +105,10 @@ bool is_memory_full() {
 bool has_room_for(uint64_t bytes) {
   if (memory_limit() == 0) return true;
   measure_memory();
-  return growth_guard != nullptr ? growth_guard->reserve_for_call(bytes) : would_fit(bytes, memory_lines().ceiling);
+  const bool fits =
+      growth_guard != nullptr ? growth_guard->reserve_for_call(bytes) : would_fit(bytes, memory_lines().ceiling);
+  if (GrowthMeter* meter = GrowthMeter::innermost(); fits && meter != nullptr) meter->note_promise(bytes);
+  return fits;
 }
 
 void set_kernel_memory(uint64_t bytes) {
@@ -116,11 +128,12 @@ uint64_t write_line() {
 
 void note_growth(size_t bytes) {
   unreported_growth += bytes;
-  if (unreported_growth < kGrowthStep) return;
-  const size_t growth = std::exchange(unreported_growth, 0);
-  if (memory_limit() == 0) return;
-  const uint64_t estimate = taken_bytes.fetch_add(growth) + growth;
-  if (estimate + promised_bytes.load() > memory_lines().rest) measure_memory();
+  if (unreported_growth >= kGrowthStep) report_growth(0);
+}
+
+void claim_growth(size_t bytes) {
+  unreported_growth += bytes;
+  if (unreported_growth >= kGrowthStep) report_growth(bytes);
 }
 
 size_t most_kept_free(size_t without_limit) {

@@ -1,6 +1,6 @@
 guccho_library(guccho_commands
-  SOURCES context.cc dialects.cc help.cc intake.cc keys.cc numbers.cc part.cc permission.cc random_choice.cc ranges.cc replicated.cc
-          room.cc secrets.cc slot_notes.cc table.cc times.cc cluster/cluster.cc
+  SOURCES context.cc dialects.cc help.cc intake.cc keys.cc meter.cc numbers.cc part.cc permission.cc random_choice.cc ranges.cc
+          replicated.cc room.cc secrets.cc slot_notes.cc table.cc times.cc cluster/cluster.cc
           cluster/cluster_moves.cc cluster/cluster_records.cc cluster/cluster_router.cc cluster/cluster_set_aside.cc cluster/cluster_slots.cc
           cluster/cluster_transactions.cc
           cluster/cluster_transfer.cc cluster/cluster_views.cc cluster/slot_stats.cc connection/client.cc
@@ -9,7 +9,7 @@ guccho_library(guccho_commands
           connection/sentinel.cc connection/sentinel_map.cc connection/sentinel_port.cc
           connection/transaction_records.cc keys/all_keys.cc keys/databases.cc keys/databases_records.cc keys/dump.cc
           keys/expire.cc keys/generic.cc keys/generic_records.cc keys/migrate.cc keys/migrate_records.cc
-          keys/restored_size.cc keys/scan.cc scripts/function.cc scripts/scripting.cc scripts/scripting_records.cc
+          keys/scan.cc scripts/function.cc scripts/scripting.cc scripts/scripting_records.cc
           server/acl.cc server/acl_records.cc server/arguments.cc server/command_log.cc server/debug.cc
           server/introspection.cc server/introspection_records.cc server/latency.cc server/memory.cc
           server/memory_records.cc server/persistence.cc server/persistence_records.cc server/server.cc

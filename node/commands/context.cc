@@ -5,6 +5,7 @@
 #include <string>
 
 #include "node/commands/host.h"
+#include "node/commands/meter.h"
 #include "node/store/keyspace.h"
 
 namespace guccho::commands {
@@ -55,6 +56,7 @@ store::Entry* Context::find(const store::KeyRef& key, store::Touch touch, bool r
 // Announced and replicated before the command that found it: the log must show the deletion first.
 void Context::delete_expired(const store::KeyRef& key) {
   if (data(key).spares(key.slot) && !spec.has(kWrite)) return;
+  const Meter::SideEffect expiry;
   data(key).erase(key);
   const std::string_view request[] = {config.lazyfree_lazy_expire ? "UNLINK" : "DEL", key.bytes};
   effects.replicate(request);

@@ -87,6 +87,8 @@ class EffectSink {
   // Reading deletes nothing that has expired, as long as clients are paused (CLIENT PAUSE, a manual failover): the log
   // must not grow then.
   virtual bool keeps_expired() const { return false; }
+  // Whether the running write belongs to a script or a transaction that is undone as a whole if the write gets OOM.
+  virtual bool undoes_refused_write() const { return false; }
   // The last part of a reply: a long string that stays in the store, unchanged, until the next command.
   virtual void reply_stored(Context& context, std::string_view bytes);
   virtual void count_hit() = 0;
@@ -139,6 +141,7 @@ class Context {
   // A key came into being: call before changed(). Event class 'n', which almost nobody asks for.
   void created(std::string_view key) {
     if (config.notify_keyspace_events & config::kNotifyNew) {
+      dirty_ = true;
       effects.key_changed(slot_of(key), key, config::kNotifyNew, "new");
     }
   }

@@ -2,14 +2,10 @@
 #include "node/commands/room.h"
 
 #include "node/base/memory_limit.h"
+#include "node/commands/meter.h"
 #include "node/store/keyspace.h"
 
 namespace guccho::commands {
-namespace {
-
-constexpr std::string_view kNoRoom = "OOM the command needs more memory than the node has left";
-
-}  // namespace
 
 bool has_memory_limit(const Context& c) {
   return !c.caller.from_primary && memory_limit() != 0;
@@ -24,7 +20,7 @@ bool ask_for_room(Context& c, uint64_t bytes) {
   thread_local uint64_t unasked = 0;
   const uint64_t total = bytes + (c.caller.in_exec ? unasked : 0);
   if (!fits(c, total)) {
-    c.reply.error(kNoRoom);
+    c.reply.error(kNoRoomForCommand);
     return false;
   }
   if (c.caller.in_exec) unasked = total < kLargeAllocation ? total : 0;
@@ -53,7 +49,7 @@ bool RoomMeter::ask() {
   refused_ = true;
   next_question_ = 0;
   c_.reply.buffer().truncate(reply_begin_);
-  c_.reply.error(kNoRoom);
+  c_.reply.error(kNoRoomForCommand);
   return false;
 }
 

@@ -1,5 +1,8 @@
 // Whether the node's memory limit leaves room for a command that makes much out of a small request.
 //
+// The meter (meter.h) interrupts a handler that does not ask, but never within one change of a value. So a handler must
+// ask before a single change that can be large. Elsewhere a question only spares the work.
+//
 // A handler asks before it changes anything. After a no, the OOM error is its whole reply. A command from the primary's
 // stream or the AOF is never refused.
 #pragma once

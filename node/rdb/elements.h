@@ -48,6 +48,10 @@ class PackedImage : public Image {
 
   bool empty() const final { return store::Listpack(listpack_).count() == 0; }
   Sizes sizes() const final { return Sizes().add_bytes(listpack_); }
+  // A long listpack becomes a table.
+  uint64_t most_stored() const final {
+    return Image::most_stored() + store::Listpack(listpack_).count() * kStoredPerElement;
+  }
 
  protected:
   template <class Take>

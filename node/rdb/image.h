@@ -44,6 +44,9 @@ struct Sizes {
   }
 };
 
+// The most that a table takes for an element, beside the element's bytes.
+inline constexpr uint64_t kStoredPerElement = 48;
+
 struct Destination {
   store::Keyspace& keyspace;
   const store::KeyRef& key;
@@ -61,6 +64,12 @@ class Image {
   // The reader leaves the key of an empty collection out, as Redis does.
   virtual bool empty() const = 0;
   virtual Sizes sizes() const = 0;
+  // The memory that load() takes for a whole value, at most about. RESTORE asks for that room. The default suits a type
+  // whose values are about as large as their images.
+  virtual uint64_t most_stored() const {
+    const Sizes size = sizes();
+    return size.least_stored + size.least_stored / 4 + 2 * (size.memory - std::min(size.memory, size.least_stored));
+  }
   virtual void for_each_element(ElementSink& sink) const = 0;
   virtual std::optional<store::Feature> feature() const { return store::feature_of(type_); }
   // Makes the key, or adds this part to it. It may take the image's content.

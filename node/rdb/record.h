@@ -32,6 +32,7 @@ struct Record {
   Image* image() const { return value.index() == 0 ? nullptr : std::get<1>(value).get(); }
   // Linear in the value's elements.
   Sizes sizes() const { return value.index() == 0 ? Sizes().add_element(std::get<0>(value)) : image()->sizes(); }
+  uint64_t most_stored() const { return value.index() == 0 ? std::get<0>(value).size() : image()->most_stored(); }
 };
 
 // About the bytes that the record takes in memory. Linear in its elements.

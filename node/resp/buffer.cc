@@ -23,8 +23,8 @@ size_t next_capacity(size_t capacity, size_t needed) {
 }  // namespace
 
 Buffer::Buffer(size_t capacity) {
+  claim_growth(capacity);
   reallocate(capacity);
-  note_growth(capacity);
 }
 
 void Buffer::grow(size_t n) {
@@ -34,8 +34,8 @@ void Buffer::grow(size_t n) {
   const size_t capacity = next_capacity(capacity_, end_ + n);
   const size_t growth = capacity - capacity_;
   ask_growth_guard(this, n, growth);
+  claim_growth(growth);
   reallocate(capacity);
-  note_growth(growth);
 }
 
 void Buffer::fit() {

@@ -94,6 +94,7 @@ struct Keyspace::SavedValue {
 
 void Keyspace::journal_key(const KeyRef& key) {
   Journal& journal = *Journal::active_;
+  journal.stop_if_asked();
   journal.wants_elements_ = false;
   if (!journaled_ || journal.given_up_ || journal.covers(*this, key)) return;
   journal.select(*this, key);

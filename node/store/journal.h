@@ -53,6 +53,10 @@ class Journal {
     Journal* const outer_;
   };
 
+  static Journal* active() { return active_; }
+  // Calls `stop` once, at the next point between two changes. It may throw, and then only undo() may follow.
+  void stop_before_next_change(void (*stop)()) { stop_ = stop; }
+
   size_t bytes() const { return bytes_; }
   // Only commit() may follow.
   bool has_given_up() const { return given_up_; }
@@ -64,7 +68,9 @@ class Journal {
 
   // Null if the key needs no step. `bytes` is the size of the texts that the step will copy.
   static Journal* of_elements(size_t bytes = 0) {
-    return active_ != nullptr && active_->wants_elements_ && active_->admit(bytes) ? active_ : nullptr;
+    if (active_ == nullptr) return nullptr;
+    active_->stop_if_asked();
+    return active_->wants_elements_ && active_->admit(bytes) ? active_ : nullptr;
   }
   char* allocate(size_t bytes) { return static_cast<char*>(arena_.allocate(bytes + 1, 1)); }
   std::string_view copy(std::string_view text);
@@ -112,6 +118,9 @@ class Journal {
   Object* make(const Object& object) {
     return new (arena_.allocate(sizeof(Object), alignof(Object))) Object(object);
   }
+  void stop_if_asked() {
+    if (stop_ != nullptr) std::exchange(stop_, nullptr)();
+  }
   bool admit(size_t bytes);
   // The next steps are about this key.
   void select(Keyspace& keyspace, const KeyRef& key);
@@ -130,6 +139,7 @@ class Journal {
   // The keys and parts whose later changes need no step.
   std::optional<std::pmr::unordered_set<Name, NameHash>> covered_{std::in_place, &arena_};
   std::vector<std::pair<const Place*, Entry*>> kept_;  // deleted big values
+  void (*stop_)() = nullptr;
   const Step* last_ = nullptr;
   const Place* place_ = nullptr;
   size_t bytes_ = 0;

@@ -336,10 +336,10 @@ bool Keyspace::erase(const KeyRef& key) {
   if (!entry) return false;
   if (Journal::active_ != nullptr && erase_into_journal(key, entry)) return true;
   Charge charge(*this, key.slot);
+  ++changes_of_thread;
   // A running snapshot may take a big value over instead of serialising it here.
   const bool taken = snapshot_ && snapshot_->keep_erased_entry(key, *entry);
   if (taken) {
-    ++change_count_;
     tell_observers(key);
   } else {
     before_change(key);
@@ -409,6 +409,7 @@ Entry* Keyspace::copy_from(Keyspace& source, const KeyRef& from, const KeyRef& t
   }
   External external = entry->external();
   if (external.is_structure()) {
+    const Journal::Scope unjournaled(nullptr);  // no write may be stopped while the entry lacks its value
     external = External::of(external.structure()->copy(alloc_));
   } else {
     void* data = alloc_.allocate(external.capacity);

@@ -340,17 +340,17 @@ class Keyspace {
   // Must run before the key's entry or value changes, once per command at least: the running snapshot takes what it
   // has not taken yet, and so does an active journal.
   void before_change(const KeyRef& key) {
+    ++changes_of_thread;
     if (Journal::active_ != nullptr) [[unlikely]]
       journal_key(key);
-    ++change_count_;
     if (snapshot_) before_change_slow(key);
     if (is_observed_) [[unlikely]]
       tell_observers(key);
   }
   // After before_change(), before bytes of the external string at `data` are overwritten.
   void before_bytes_change(const void* data, size_t offset, size_t length);
-  // Grows with each change of a key.
-  uint64_t change_count() const { return change_count_; }
+  // Grows before each change of a key, in any keyspace.
+  static inline thread_local constinit uint64_t changes_of_thread = 0;
   // Makes an absent key; the payload is left to the caller. Call within a Charge, after before_change().
   Entry* create(const KeyRef& key, Type type, uint8_t repr, size_t payload_size,
                 std::optional<UnixMillis> expiry = std::nullopt);
@@ -483,7 +483,6 @@ class Keyspace {
   Relaxed<size_t> pending_;
   Relaxed<size_t> kept_for_snapshot_;
   Relaxed<size_t> snapshot_copies_;
-  uint64_t change_count_ = 0;
   bool journaled_ = false;
   bool is_observed_ = false;  // by changes_ or observer_
   std::unique_ptr<Snapshot> snapshot_;

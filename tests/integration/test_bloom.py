@@ -105,14 +105,14 @@ class Commands(TransferCase):
         self.node.call("BF.RESERVE", "sparse", 0.01, 100_000_000)
         self.node.call("CONFIG", "SET", "maxmemory", "100mb")
         self.assertIn("maxmemory", str(self.node.ask("BF.RESERVE", "f", 0.01, 100_000_000)))
-        for words, request in (("OOM", ("RESTORE", "f", 0, self.node.call("DUMP", "sparse"))),
-                               ("OOM", ("BF.RESERVE", "f", 0.01, 1 << 30)), ("OOM", ("BF.LOADCHUNK", "f", 1, header)),
+        for words, request in (("OOM", ("BF.RESERVE", "f", 0.01, 1 << 30)), ("OOM", ("BF.LOADCHUNK", "f", 1, header)),
                                ("OOM", ("BF.INSERT", "f", "CAPACITY", 1 << 30, "ITEMS", "a")),
                                ("could not create", ("BF.RESERVE", "f", 1e-300, 1 << 30)),
                                ("capacity must be", ("BF.RESERVE", "f", 0.01, (1 << 30) + 1)),
                                ("error rate must be", ("BF.RESERVE", "f", 1, 10))):
             self.assertIn(words, str(node.ask(*request)))
         self.assertEqual(node.call("DBSIZE"), 0)
+        self.assertEqual(node.call("RESTORE", "f", 0, self.node.call("DUMP", "sparse")), "OK", "missing pages take no room")
 
     def test_a_further_layer_must_fit_maxmemory(self):
         self.node.call("CONFIG", "SET", "maxmemory", "10mb")

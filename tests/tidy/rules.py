@@ -157,8 +157,8 @@ IMPURE_WORDS = [
     r"\bf(?:open|write|read|close|sync)\s*\(", r"(?<!\w)::(?:open|read|write|close|unlink|rename)\s*\(", r"\bgetenv\s*\(",
     r"\brandom_device\b", r"\bs?rand\s*\(", r"\bspdlog\b",
 ]
-# The active journal is an implicit argument of one command, which may reach any keyspace. No two threads share it.
-PURE_EXCEPTIONS = {("node/store/journal.h", "thread_local")}
+# The active journal and the count of changes belong to one command, which may reach any keyspace. No two threads share them.
+PURE_EXCEPTIONS = {("node/store/journal.h", "thread_local"), ("node/store/keyspace.h", "thread_local")}
 # These files call only inet_pton() and strftime_l(), which convert text and use no socket or clock.
 PURE_HEADER_EXCEPTIONS = {("node/cluster/membership/ip_address.cc", "arpa/inet.h"),
                           ("node/search/aggregate/calendar.cc", "ctime")}

@@ -2,7 +2,6 @@
 #include "node/rdb/dump.h"
 
 #include "node/commands/keys/handlers.h"
-#include "node/commands/keys/restored_size.h"
 #include "node/commands/numbers.h"
 #include "node/commands/room.h"
 #include "node/commands/text.h"
@@ -122,12 +121,13 @@ void restore(Context& c) {
   const auto expiry = read_ttl(c, o.absolute);
   if (!expiry) return;
   if (!rdb::is_dump(c.arg(3))) return c.reply.error("ERR DUMP payload version or checksum are wrong");
-  if (has_memory_limit(c) && !check_room(c, bytes_to_restore(c.arg(3)))) return;
   const bool is_expired = expiry->when && already_expired(c, *expiry->when);
-  const auto load_part = [&](rdb::Record&& part) {
+  rdb::LoadPart load_part = [&](rdb::Record&& part) {
     part.key = key.bytes;
     return rdb::load(c.data(key), key.slot, std::move(part));
   };
+  // The meter can interrupt the decoder only while no part is loaded.
+  if (has_memory_limit(c)) load_part = nullptr;
   // An old value stays until the whole payload has been checked.
   Result<rdb::Record> record =
       there || is_expired ? rdb::restore(c.arg(3)) : rdb::restore(c.arg(3), rdb::Duplicates::kLeftToLoad, load_part);
@@ -141,6 +141,7 @@ void restore(Context& c) {
     remove_old(c, key, there);
     return c.reply.ok();
   }
+  if (has_memory_limit(c) && !check_room(c, record->most_stored())) return;
   record->key = key.bytes;
   record->expiry = expiry->when;
   if (o.idle_seconds) record->idle_seconds = static_cast<uint64_t>(*o.idle_seconds);

@@ -9,6 +9,7 @@
 #include "node/base/glob.h"
 #include "node/commands/help.h"
 #include "node/commands/host.h"
+#include "node/commands/meter.h"
 #include "node/commands/scripts/handlers.h"
 #include "node/commands/text.h"
 #include "node/rdb/functions.h"
@@ -147,7 +148,10 @@ void function_restore(Context& c) {
   }
   const std::optional<std::string_view> body = rdb::payload_body(c.arg(2));
   if (!body) return c.reply.error("ERR DUMP payload version or checksum are wrong");
-  const Result<std::vector<std::string>> codes = rdb::read_functions(*body);
+  const Result<std::vector<std::string>> codes = [&] {
+    const Meter::PureSection decoding;
+    return rdb::read_functions(*body);
+  }();
   if (!codes) return c.reply.error("ERR " + codes.error().text);
   const bool adopts = c.host.functions.adopt_copies(*codes) && !policy->flush;
   if (adopts) policy->on_collision = Catalog::OnCollision::kReplace;

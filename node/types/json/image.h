@@ -14,6 +14,8 @@ class Image final : public rdb::Image {
 
   bool empty() const override { return fragments_.empty(); }
   rdb::Sizes sizes() const override;
+  // The index of a big object can be larger than its members.
+  uint64_t most_stored() const override { return 3 * sizes().least_stored; }
   // Gives each value as a checksum of its path, and its packed bytes or the name of its kind. The set of these does not
   // depend on the cuts or on the order of members.
   void for_each_element(rdb::ElementSink& sink) const override;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "node/base/growth.h"
 #include "node/types/json/compare.h"
 
 namespace guccho::json {
@@ -72,6 +73,7 @@ const RE2* Patterns::compile(Expression::Operator op, std::string_view pattern, 
 
 bool Patterns::matches(Expression::Operator op, std::string_view text, std::string_view pattern, Budget& budget) {
   constexpr uint64_t kStepsPerCall = 8;
+  const GrowthMeter::Pause pause;  // RE2 is not prepared for exceptions
   // A class of all letters makes a large program, which a text of ASCII does not need.
   const bool is_wide = op == Expression::Operator::kRegex && (pattern.contains("\\w") || pattern.contains("\\W")) &&
                        std::ranges::any_of(text, [](unsigned char byte) { return byte >= 0x80; });

@@ -25,6 +25,7 @@ class IntegerSet final : public Image {
 
   bool empty() const override { return store::Intset(intset_).count() == 0; }
   Sizes sizes() const override { return Sizes().add_bytes(intset_); }
+  uint64_t most_stored() const override { return store::Intset(intset_).count() * kStoredPerElement; }
   void for_each_element(ElementSink& sink) const override {
     const store::Intset numbers(intset_);
     for (size_t i = 0; i < numbers.count(); ++i) sink.give({std::to_string(numbers.at(i))});

@@ -31,6 +31,12 @@ class DictionaryImage final : public rdb::Image {
     for (const SavedSuggestion& each : suggestions_) sizes.add_element(each.text).add_element(each.payload);
     return sizes;
   }
+  // A suggestion also holds its folded text, which can be several times as long.
+  uint64_t most_stored() const override {
+    uint64_t bytes = rdb::Image::most_stored();
+    for (const SavedSuggestion& each : suggestions_) bytes += fold(each.text).size() + rdb::kStoredPerElement;
+    return bytes;
+  }
   void for_each_element(rdb::ElementSink& sink) const override {
     for (const SavedSuggestion& each : suggestions_) sink.give({each.text, score_text(each.score), each.payload});
   }

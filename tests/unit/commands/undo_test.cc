@@ -167,6 +167,13 @@ bool never_room(size_t /*bytes*/, size_t /*more*/) {
   return false;
 }
 
+// The meter stops a write between any two changes, also where the journal needs no step.
+uint64_t changes_before_stop = 0;
+void count_down_to_stop() {
+  if (changes_before_stop-- == 0) throw Journal::Full();
+  Journal::active()->stop_before_next_change(count_down_to_stop);
+}
+
 // A snapshot of one keyspace, and what it must deliver.
 class CheckedSnapshot {
  public:
@@ -272,6 +279,9 @@ class Trial {
     Journal journal(commits ? Journal::WhenFull::kGiveUp : Journal::WhenFull::kThrow,
                     is_tight ? never_room : always_room);
     if (is_tight) leave_room(journal, rng_.below(one_in(2) ? 800 : 4000));
+    changes_before_stop = rng_.below(one_in(2) ? 8 : 40);
+    if (!commits && !is_tight && one_in(3)) journal.stop_before_next_change(count_down_to_stop);
+    const size_t bytes_before = bytes_of_keys();
     try {
       for (uint64_t left = 1 + rng_.below(one_in(2) ? 5 : 30); left > 0; --left) {
         run_request(journal, commits);
@@ -285,6 +295,17 @@ class Trial {
     history_ += commits ? "Commit.\n" : "Undo.\n";
     commits ? journal.commit() : journal.undo();
     EXPECT_EQ(journal.bytes(), 0U);
+    // A table may keep a larger size, and a block may stay split.
+    EXPECT_TRUE(commits || bytes_of_keys() <= bytes_before + (size_t{16} << 10))
+        << "The undo has kept " << bytes_of_keys() - bytes_before << " bytes.";
+  }
+
+  size_t bytes_of_keys() const {
+    size_t bytes = 0;
+    for (const Keyspace* keyspace : node_.all) {
+      for (const Slot slot : used_slots(*keyspace)) bytes += keyspace->slot_bytes(slot);
+    }
+    return bytes;
   }
 
   void run_request(Journal& journal, bool commits) {

@@ -3,6 +3,8 @@
 
 #include <vector>
 
+#include "node/commands/meter.h"
+
 namespace guccho::runtime {
 
 namespace {
@@ -59,7 +61,12 @@ std::string Scratch::run(std::span<const std::string_view> words) {
   const UnixMillis time = now.value_or(spec.has(commands::kBlocking) ? worker_.now() : kBeforeAllExpiries);
   commands::Context context(words, spec, reply, *data_, Slot(), time, worker_.config(), caller, nullptr,
                             worker_.node().host.commands(), *this, true);
-  spec.handler(context);
+  try {
+    commands::Meter(context).run();
+  } catch (const commands::Meter::Interruption&) {
+    out_.clear();
+    resp::ReplyWriter(out_, caller.resp).error(commands::kNoRoomForCommand);
+  }
   std::string result(out_.view());
   out_.clear();
   out_.shrink(kLargestIdleKeyspace);

@@ -126,7 +126,8 @@ bool MemoryGate::may_be_refused(const RunningHandler& command) const {
   const bool of_one_partition = command.caller.reach == commands::Reach::kSlot || worker_.node().workers.size() == 1;
   const bool of_one_keyspace =
       spec.where == commands::Where::kOwner && of_one_partition && !worker_.node().exclusive.inside();
-  return spec.has(commands::kWrite) && !spec.has(commands::kBlocking) && of_one_keyspace && !command.has_changed_data();
+  return spec.has(commands::kWrite) && !spec.has(commands::kBlocking) && of_one_keyspace &&
+         !command.meter.has_changed_data();
 }
 
 void MemoryGate::before_growth(const void* buffer, size_t wanted, size_t bytes) {

@@ -121,8 +121,16 @@ void Executor::announce_drop(Database db, std::span<const std::string> keys) {
 
 void Executor::key_missed(Slot, std::string_view key) {
   if ((worker_.config().notify_keyspace_events & config::kNotifyKeyMiss) != 0 && worker_.running().counts_lookups)
-      [[unlikely]]
+      [[unlikely]] {
+    const GrowthMeter::Pause pause;
     uses_.pubsub.notify_key_event(config::kNotifyKeyMiss, "keymiss", key);
+  }
+}
+
+// In a trial, only a script's OOM undoes the rest.
+bool Executor::undoes_refused_write() const {
+  const Tentative* held = worker_.running().tentative;
+  return held != nullptr && (held->of == Tentative::Of::kLock || worker_.running().in_script);
 }
 
 bool Executor::keeps_expired() const {

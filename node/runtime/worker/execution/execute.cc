@@ -92,14 +92,15 @@ bool Executor::execute(const CommandSpec& spec, std::span<const std::string_view
   has_noted_write_ = false;
   try {
     const AtomicUnit unit;
-    RunningHandler running(spec, caller, out, has_data ? &data : nullptr);
+    commands::Meter meter(context);
+    RunningHandler running(spec, caller, out, meter);
     if (caller.in_exec && must_not_grow(spec, caller)) [[unlikely]] {
       worker_.stats().memory_refusals.add();
       writer.error(kNoRoomToWrite);
     } else {
       if (caller.wants_ages) [[unlikely]]
         write_commit_age(node_.locks.commit_times, spec, args, writer);
-      spec.handler(context);
+      meter.run();
     }
   } catch (const ReplyTooLarge& reply) {
     out.truncate(mark);
@@ -111,6 +112,14 @@ bool Executor::execute(const CommandSpec& spec, std::span<const std::string_view
     }
     worker_.stats().memory_refusals.add();
     writer.error(kNoRoomForReply);
+  } catch (const commands::Meter::Interruption&) {
+    worker_.stats().memory_refusals.add();
+    // No further command of a step may see the half of a write.
+    const Tentative* held = worker_.running().tentative;
+    if (held != nullptr && held->of == Tentative::Of::kLock) throw store::Journal::Full();
+    out.truncate(mark);
+    out.fit();
+    writer.error(commands::kNoRoomForCommand);
   } catch (const store::FeatureRefused& refused) {
     out.truncate(mark);
     writer.error(ReplicaGate::refusal_for(refused.feature));

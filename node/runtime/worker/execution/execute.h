@@ -91,6 +91,7 @@ class Executor final : public commands::EffectSink {
   void removing_all_keys() override;
   bool reply_after_frees() override { return worker_.running().awaits_frees = worker_.running().may_await_frees; }
   bool keeps_expired() const override;
+  bool undoes_refused_write() const override;
   void block(const commands::Context& context, const commands::Block& block) override;
   uint64_t publish(const commands::Caller& caller, bool sharded, std::string_view channel,
                    std::string_view message) override;

@@ -4,7 +4,9 @@
 #include <fmt/core.h>
 
 #include <charconv>
+#include <exception>
 
+#include "node/base/growth.h"
 #include "node/base/memory_limit.h"
 #include "node/commands/numbers.h"
 #include "node/commands/room.h"
@@ -33,9 +35,12 @@ Call::Call(commands::Context& context)
   space.changes.clear();
 }
 
+// An interrupted command may have left the workspace in any state.
 Call::~Call() {
   constexpr size_t kMostKeptBytes = size_t{256} << 10;
-  if (space.bytes() > kMostKeptBytes) thread_workspace().emplace();
+  if (space.bytes() <= kMostKeptBytes && std::uncaught_exceptions() == 0) return;
+  const GrowthMeter::Pause pause;
+  thread_workspace().emplace();
 }
 
 void Call::finish(std::string_view event) {

@@ -4,7 +4,6 @@
 #include "node/base/words.h"
 #include "node/commands/context.h"
 #include "node/commands/numbers.h"
-#include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/types/suggestions/changes.h"
 #include "node/types/suggestions/commands/handlers.h"
@@ -133,18 +132,13 @@ void sugget(Context& c) {
   const store::Entry* entry = c.find_for_read(c.key(1));
   if (refuse_other_type(c, entry)) return;
   if (entry == nullptr) return c.reply.array(0);
-  const Dictionary& dictionary = dictionary_of(*entry);
-  // The search keeps a few candidates for each completion.
-  constexpr uint64_t kSearchBytesPerCompletion = 128;
-  if (!commands::check_room(c, std::min(query->count, dictionary.elements()) * kSearchBytesPerCompletion)) return;
-  std::vector<Completion> completions = complete(dictionary.tree(), c.arg(2), query->tolerance, query->count);
+  std::vector<Completion> completions =
+      complete(dictionary_of(*entry).tree(), c.arg(2), query->tolerance, query->count);
   if (query->trims) trim(completions);
 
-  commands::RoomMeter room(c);
   c.reply.array(completions.size() * (1U + (query->with_scores ? 1 : 0) + (query->with_payloads ? 1 : 0)));
   for (const auto& [suggestion, rank] : completions) {
     const std::string_view payload = query->with_payloads ? suggestion->payload() : "";
-    if (!room.add(commands::kReplyCopies * (suggestion->text_size + payload.size() + commands::kReplyOverhead))) return;
     c.reply.bulk(suggestion->text());
     if (query->with_scores) c.reply.real(rank);
     if (query->with_payloads) payload.empty() ? c.reply.null() : c.reply.bulk(payload);
