@@ -8,6 +8,8 @@
 
 #include "node/base/clock.h"
 #include "node/base/log.h"
+#include "node/commands/meter.h"
+#include "node/commands/room.h"
 #include "node/resp/reply_reader.h"
 #include "node/routing/routing.h"
 #include "node/runtime/worker/connection/rights.h"
@@ -39,6 +41,15 @@ std::vector<std::string_view> keys_of(const CommandSpec& spec, std::span<const s
   return keys;
 }
 
+// The meter cannot interrupt a command while it gets in line for its keys.
+bool has_room_to_wait(std::span<const std::string_view> args) {
+  constexpr uint64_t kBytesPerKey = 384;
+  constexpr uint64_t kCopiesOfName = 3;
+  uint64_t bytes = 0;
+  for (const std::string_view word : args) bytes += kBytesPerKey + kCopiesOfName * word.size();
+  return bytes < commands::kLargeAllocation || has_room_for(bytes);
+}
+
 // For a command that ends without running again.
 void count_call(metrics::WorkerStats& stats, const BlockedCommand& command) {
   stats.commands[command.spec->id].record(0);
@@ -51,6 +62,10 @@ void count_call(metrics::WorkerStats& stats, const BlockedCommand& command) {
 
 void Blocking::run(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
                    const commands::Caller& caller) {
+  if (!has_room_to_wait(args)) {
+    worker_.stats().memory_refusals.add();
+    return resp::ReplyWriter(c.replies.target(), caller.resp).error(commands::kNoRoomForCommand);
+  }
   running_ = &c;
   const bool answered = execute_with_receipt(spec, args, slot, caller, &c, c.replies.target());
   running_ = nullptr;
