@@ -4,24 +4,6 @@
 #include "node/base/murmur.h"
 
 namespace guccho::bloom {
-namespace {
-
-uint32_t murmur_hash_2(std::string_view bytes, uint32_t seed) {
-  constexpr uint32_t kFactor = 0x5bd1e995;
-  const auto fold = [](uint32_t value, int shift) { return value ^ (value >> shift); };
-  uint32_t hash = seed ^ static_cast<uint32_t>(bytes.size());
-  while (!bytes.empty()) {
-    const std::string_view piece = bytes.substr(0, sizeof hash);
-    uint32_t word = 0;
-    copy_bytes(piece, &word);
-    const bool is_whole = piece.size() == sizeof word;
-    hash = is_whole ? (hash * kFactor) ^ (fold(word * kFactor, 24) * kFactor) : (hash ^ word) * kFactor;
-    bytes.remove_prefix(piece.size());
-  }
-  return fold(fold(hash, 13) * kFactor, 15);
-}
-
-}  // namespace
 
 ItemHash ItemHash::of(std::string_view item, Rules rules) {
   if (rules.has(Rules::kWideHash)) {
