@@ -8,6 +8,7 @@ namespace guccho::commands {
 inline constexpr std::string_view kCategoryNames[] = {
     "@keyspace", "@read",        "@write",      "@set",         "@sortedset", "@list",  "@hash",  "@string",
     "@bitmap",   "@hyperloglog", "@geo",        "@stream",      "@pubsub",    "@admin", "@fast",  "@slow",
-    "@blocking", "@dangerous",   "@connection", "@transaction", "@scripting", "@json",  "@search", "@bloom"};
+    "@blocking", "@dangerous",   "@connection", "@transaction", "@scripting", "@json",  "@search", "@bloom",
+    "@cuckoo",   "@cms",         "@topk",       "@tdigest"};
 
 }  // namespace guccho::commands

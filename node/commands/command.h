@@ -71,6 +71,10 @@ enum Category : uint32_t {
   kCatJson = 1u << 21,
   kCatSearch = 1u << 22,
   kCatBloom = 1u << 23,
+  kCatCuckoo = 1u << 24,
+  kCatCountMin = 1u << 25,
+  kCatTopK = 1u << 26,
+  kCatTDigest = 1u << 27,
 };
 
 // Where a handler runs.

@@ -34,6 +34,8 @@ std::optional<Feature> feature_of_module(std::span<const std::string_view> reque
     return equals_ignore_case(prefix, name.substr(0, prefix.size()));
   };
   if (begins_with("json.")) return Feature::kJson;
+  if (begins_with("cf.") || begins_with("cms.") || begins_with("topk.") || begins_with("tdigest."))
+    return Feature::kSketches;
   return begins_with("bf.") || begins_with("ft.sug") ? std::optional(Feature::kBloomOrSuggestions) : std::nullopt;
 }
 

@@ -315,6 +315,12 @@ struct Config {
   double bf_error_rate = 0.01;
   uint64_t bf_initial_size = 100;
   uint32_t bf_expansion_factor = 2;
+  // The same for a cuckoo filter. With `cf_max_expansions` tables it takes no further item.
+  uint32_t cf_initial_size = 1024;
+  uint32_t cf_bucket_size = 2;
+  uint32_t cf_max_iterations = 20;
+  uint32_t cf_expansion_factor = 1;
+  uint32_t cf_max_expansions = 32;
 
   // Work and observation.
   uint32_t hz = 10;  // 1 to 500

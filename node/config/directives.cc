@@ -454,6 +454,16 @@ constexpr Directive kDirectives[] = {
     number<&Config::bf_expansion_factor>("bf-expansion-factor", kPlain, 0, 1 << 15,
                                          "default factor by which a full Bloom filter grows; 0: it does not grow"),
 
+    // Cuckoo filters.
+    number<&Config::cf_initial_size>("cf-initial-size", kPlain, 2, 1 << 30, "default capacity of a cuckoo filter"),
+    number<&Config::cf_bucket_size>("cf-bucket-size", kPlain, 1, 255, "default items in a bucket of a cuckoo filter"),
+    number<&Config::cf_max_iterations>("cf-max-iterations", kPlain, 1, 65535,
+                                       "default limit of the items that a cuckoo filter moves for a new one"),
+    number<&Config::cf_expansion_factor>("cf-expansion-factor", kPlain, 0, 1 << 15,
+                                         "default factor by which a full cuckoo filter grows; 0: it does not grow"),
+    number<&Config::cf_max_expansions>("cf-max-expansions", kPlain, 1, 1 << 16,
+                                       "tables at which a cuckoo filter takes no further item"),
+
     // Work and observation.
     special("hz", Kind::kInteger, kPlain, fields::read_hz, fields::print_number<&Config::hz>,
             "background rounds a second, kept within 1 to 500", 0, kInt),

@@ -194,6 +194,7 @@ constexpr Metric kTable[] = {
           GUCCHO_READ(s.cluster.acknowledge_copies)),
     info_only(kGuccho, "replica_lacks_json", GUCCHO_READ(uint64_t{s.cluster.refuses_json})),
     info_only(kGuccho, "replica_lacks_bloom", GUCCHO_READ(uint64_t{s.cluster.refuses_bloom})),
+    info_only(kGuccho, "replica_lacks_sketches", GUCCHO_READ(uint64_t{s.cluster.refuses_sketches})),
     info_only(kGuccho, "replica_lacks_field_expiry", GUCCHO_READ(uint64_t{s.cluster.refuses_field_expiry})),
     info_only(kGuccho, "acknowledge_members", GUCCHO_READ(s.cluster.acknowledge_members)),
     gauge(kGuccho, "acknowledge_member", "guccho_acknowledge_member",

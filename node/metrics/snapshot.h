@@ -241,6 +241,7 @@ struct ClusterPart {
   bool intake_partial = false;
   bool refuses_json = false;  // since a replica cannot read it
   bool refuses_bloom = false;
+  bool refuses_sketches = false;
   bool refuses_field_expiry = false;
   std::string acknowledge_mode;
   std::string acknowledge_fallback;

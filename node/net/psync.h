@@ -14,9 +14,10 @@ namespace guccho::net {
 inline constexpr std::string_view kFieldExpiryCapability = "hash-field-expiry";
 inline constexpr std::string_view kJsonCapability = "guccho-json";
 inline constexpr std::string_view kBloomCapability = "guccho-bloom";
-inline constexpr std::array<std::string_view, 11> kCapabilitiesRequest = {
+inline constexpr std::string_view kSketchCapability = "guccho-sketches";
+inline constexpr std::array<std::string_view, 13> kCapabilitiesRequest = {
     "REPLCONF", "capa",          "eof",  "capa",          "psync2", "capa", kFieldExpiryCapability,
-    "capa",     kJsonCapability, "capa", kBloomCapability};
+    "capa",     kJsonCapability, "capa", kBloomCapability, "capa", kSketchCapability};
 // Valkey sends hash fields that expire only after this request. Redis answers it with an error, which does no harm.
 inline constexpr std::array<std::string_view, 3> kVersionRequest = {"REPLCONF", "version", kValkeyVersion};
 

@@ -32,6 +32,7 @@ std::vector<Feature> unknown_features(const ReplicaHello& hello, const config::C
   if (!hello.rdb_only && !hello.can_json) unknown.push_back(Feature::kJson);
   // No other server says whether it has loaded the modules, and Valkey's Bloom filters have another format.
   if (!hello.rdb_only && !hello.can_bloom) unknown.push_back(Feature::kBloomOrSuggestions);
+  if (!hello.rdb_only && !hello.can_sketches) unknown.push_back(Feature::kSketches);
   return unknown;
 }
 
@@ -39,6 +40,8 @@ std::string_view refusal_for(Feature unknown) {
   if (unknown == Feature::kJson) return "JsonUnknown: there are JSON documents here, and the replica is not Guccho";
   if (unknown == Feature::kBloomOrSuggestions)
     return "TypeUnknown: there are Bloom filters or suggestions here, and the replica is not Guccho";
+  if (unknown == Feature::kSketches)
+    return "TypeUnknown: there are cuckoo filters or sketches here, and the replica is older or is not Guccho";
   return "FieldExpiryUnknown: hashes here have fields that expire, and the replica did not say that it knows them (for "
          "Redis 7.4, set repl-assume-field-expiry)";
 }

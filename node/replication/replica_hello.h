@@ -19,6 +19,7 @@ struct ReplicaHello {
   bool can_field_expiry = false;
   bool can_json = false;
   bool can_bloom = false;  // and suggestions
+  bool can_sketches = false;
   bool wants_history = false;
   bool is_archive = false;  // `guccho backup --follow`: it counts as no replica
   NodeId node;            // null: not told

@@ -259,6 +259,7 @@ metrics::Snapshot Diagnostics::measure(bool with_histograms) const {
   s.cluster.unacknowledged_bytes = static_cast<uint64_t>(head - std::clamp<int64_t>(state_.member_gate.released(), 0, head));
   s.cluster.refuses_json = state_.replica_gate.is_closed(store::Feature::kJson);
   s.cluster.refuses_bloom = state_.replica_gate.is_closed(store::Feature::kBloomOrSuggestions);
+  s.cluster.refuses_sketches = state_.replica_gate.is_closed(store::Feature::kSketches);
   s.cluster.refuses_field_expiry = state_.replica_gate.is_closed(store::Feature::kFieldExpiry);
   s.cluster.intake_marked = state_.intake.is_marked();
   s.cluster.intake_partial = !state_.intake.refusal(commands::kReadonly, state_.config()->await_data).empty();

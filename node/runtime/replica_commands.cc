@@ -43,6 +43,7 @@ bool read_hello(const commands::Context& c, replication::ReplicaHello& hello) {
       hello.wants_history |= equals(value, timelines::kHistoryCapability);
       hello.can_json |= equals(value, net::kJsonCapability);
       hello.can_bloom |= equals(value, net::kBloomCapability);
+      hello.can_sketches |= equals(value, net::kSketchCapability);
       // Redis 8 is known by the second.
       hello.can_field_expiry |= equals(value, net::kFieldExpiryCapability) || equals(value, "rdb-channel-repl");
     } else if (equals(option, "version")) {

@@ -27,7 +27,21 @@ namespace guccho::store {
 
 // The order is that of the RDB value types for the first five; the numbers are ours and are stored nowhere else.
 // A further type needs no name here: it takes a free number (StoredType::id).
-enum class Type : uint8_t { kString, kList, kSet, kZset, kHash, kStream, kJson, kBloom, kSuggestions };
+enum class Type : uint8_t {
+  kString,
+  kList,
+  kSet,
+  kZset,
+  kHash,
+  kStream,
+  kJson,
+  kBloom,
+  kSuggestions,
+  kCuckoo = 10,
+  kCountMin,
+  kTopK,
+  kTDigest,
+};
 
 // What OBJECT ENCODING answers.
 enum class Encoding : uint8_t {

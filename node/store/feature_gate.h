@@ -11,11 +11,13 @@ namespace guccho::store {
 
 // What Redis 7.0 lacks, and what we cannot replicate in other words.
 // Types that came with one release share a feature.
-enum class Feature : uint8_t { kFieldExpiry, kJson, kBloomOrSuggestions };
-inline constexpr std::array kAllFeatures = {Feature::kFieldExpiry, Feature::kJson, Feature::kBloomOrSuggestions};
+enum class Feature : uint8_t { kFieldExpiry, kJson, kBloomOrSuggestions, kSketches };
+inline constexpr std::array kAllFeatures = {Feature::kFieldExpiry, Feature::kJson, Feature::kBloomOrSuggestions,
+                                            Feature::kSketches};
 
 constexpr std::optional<Feature> feature_of(Type type) {
   if (type == Type::kBloom || type == Type::kSuggestions) return Feature::kBloomOrSuggestions;
+  if (type >= Type::kCuckoo && type <= Type::kTDigest) return Feature::kSketches;
   return type == Type::kJson ? std::optional(Feature::kJson) : std::nullopt;
 }
 

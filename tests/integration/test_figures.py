@@ -31,6 +31,7 @@ NOT_DRIVEN = {"uptime_in_days": "takes a day", "mem_kernel": "needs a control gr
               "search_builds_without_memory": "FT.CREATE drops such an index before the next count",
               "incomplete_stalled": "needs a full node, as in test_index_memory.py",
               "replica_lacks_bloom": "needs a Redis as a replica, as in test_older_replicas.py",
+              "replica_lacks_sketches": "needs a Redis as a replica, as in test_older_replicas.py",
               "replica_lacks_json": "needs a Redis as a replica, as in test_older_replicas.py",
               "replica_lacks_field_expiry": "needs a Redis as a replica, as in test_field_expiry.py",
               "acknowledge_fallback": "needs a Redis as a member, as in test_acknowledge.py",

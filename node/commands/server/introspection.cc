@@ -315,7 +315,7 @@ void command_list(Context& c) {
     if (!equals_ignore_case("module", c.arg(3))) return c.syntax_error();
     categories = c.arg(4) == kJsonModule.name ? uint32_t{kCatJson} : 0;
     if (c.arg(4) == kSearchModule.name) categories = kCatSearch;
-    if (c.arg(4) == kBloomModule.name) categories = kCatBloom;
+    if (c.arg(4) == kBloomModule.name) categories = kCatBloom | kCatCuckoo | kCatCountMin | kCatTopK | kCatTDigest;
   }
   const size_t mark = c.reply.begin_deferred();
   const size_t count = reply_matching(c.reply, all_commands(), [&](const CommandSpec& spec) {

@@ -40,6 +40,7 @@ bool ReplicaGate::is_closed(store::Feature feature) const {
 std::string_view ReplicaGate::refusal_for(store::Feature feature) {
   if (feature == store::Feature::kJson) return "ERR JsonUnknown: a replica of this shard is not Guccho";
   if (feature == store::Feature::kBloomOrSuggestions) return "ERR TypeUnknown: a replica of this shard is not Guccho";
+  if (feature == store::Feature::kSketches) return "ERR TypeUnknown: a replica of this shard is older or is not Guccho";
   return "ERR FieldExpiryUnknown: a replica of this shard did not say that it knows fields that expire (for Redis 7.4, "
          "set repl-assume-field-expiry)";
 }

@@ -75,6 +75,7 @@ void Need::add_feature(std::optional<store::Feature> feature) {
   json |= feature == store::Feature::kJson;
   field_expiry |= feature == store::Feature::kFieldExpiry;
   bloom |= feature == store::Feature::kBloomOrSuggestions;
+  sketches |= feature == store::Feature::kSketches;
 }
 
 Status Need::set_catalog(std::string_view encoded) {
@@ -92,6 +93,7 @@ void Need::raise_to(const Need& other) {
   json |= other.json;
   field_expiry |= other.field_expiry;
   bloom |= other.bloom;
+  sketches |= other.sketches;
   if (other.catalog->stamp() > catalog->stamp()) catalog = other.catalog;
 }
 

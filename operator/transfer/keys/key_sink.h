@@ -91,6 +91,7 @@ struct Need {
   bool json = false;  // documents or indexes
   bool field_expiry = false;
   bool bloom = false;  // or suggestions
+  bool sketches = false;
   search::CatalogPtr catalog = search::Catalog::empty();
 
   // Of a value, or of a command.

@@ -46,6 +46,9 @@ uint64_t room_within_memory_limit(std::string_view info) {
 void read_memory_limits(std::string_view info, Room& room) {
   room.may_exceed_maxmemory = true;
   room.has_replica_without_bloom = info_count(info, "replica_lacks_bloom") != 0;
+  // Our releases without sketches do not have the field.
+  room.has_node_without_sketches =
+      !info_field(info, "guccho_version").empty() && info_field(info, "replica_lacks_sketches") != "0";
   room.has_replica_without_json = info_count(info, "replica_lacks_json") != 0;
   room.has_replica_without_field_expiry = info_count(info, "replica_lacks_field_expiry") != 0;
   room.workers = static_cast<uint16_t>(info_count(info, "worker_threads"));
@@ -180,6 +183,10 @@ Status check_room(const Room& room, const Need& need) {
   if (need.bloom && room.has_replica_without_bloom) {
     return fail(fmt::format("TypeUnknown: there are Bloom filters or suggestions, and a replica of {} is not Guccho",
                             room.name));
+  }
+  if (need.sketches && room.has_node_without_sketches) {
+    return fail(fmt::format(
+        "TypeUnknown: there are cuckoo filters or sketches, and {} or its replica is older or is not Guccho", room.name));
   }
   if (need.field_expiry && room.has_replica_without_field_expiry) {
     return fail(

@@ -24,6 +24,7 @@ struct Room {
   // So the primary refuses the first such value of its shard.
   bool has_replica_without_json = false;
   bool has_replica_without_bloom = false;
+  bool has_node_without_sketches = false;
   bool has_replica_without_field_expiry = false;
   uint16_t workers = 1;
   search::CatalogPtr catalog = search::Catalog::empty();
