@@ -1,47 +1,19 @@
 // Writes version 4, page by page.
 //
-// A bitmap that lacks many pages is written as an LZF string (rdb/lzf.h). The size of such a string precedes
-// its bytes, so we use no compressor: an existing page becomes literal bytes, and a missing one repetitions of a zero.
+// A bitmap that lacks many pages is written as a sparse string.
 #include "node/types/bloom/codec.h"
 
 #include "node/rdb/module_fields.h"
+#include "node/rdb/sparse_string.h"
 #include "node/types/bloom/page_walk.h"
 
 namespace guccho::bloom {
 namespace {
 
 constexpr uint64_t kWrittenVersion = 4;
-constexpr size_t kLongestLiteral = 32;
 
-void append_as_literals(std::string& out, std::string_view bytes) {
-  for (size_t at = 0; at < bytes.size(); at += kLongestLiteral) {
-    const std::string_view literal = bytes.substr(at, kLongestLiteral);
-    out.push_back(static_cast<char>(literal.size() - 1));
-    out += literal;
-  }
-}
-
-void append_zeros(std::string& out, size_t count) {
-  constexpr size_t kShortestLongRepetition = 9;
-  constexpr size_t kLongestRepetition = 264;
-  constexpr std::array<char, kShortestLongRepetition> kZeros{};
-  append_as_literals(out, {kZeros.data(), 1});
-  for (--count; count >= kShortestLongRepetition;) {
-    const size_t length = std::min(count, kLongestRepetition);
-    out += {'\xe0', static_cast<char>(length - kShortestLongRepetition), '\0'};
-    count -= length;
-  }
-  append_as_literals(out, {kZeros.data(), count});
-}
-
-uint64_t packed_size(size_t page_size, bool has_page) {
-  if (has_page) return page_size + (page_size + kLongestLiteral - 1) / kLongestLiteral;
-  std::string zeros;
-  append_zeros(zeros, page_size);
-  return zeros.size();
-}
-
-uint64_t packed_size(const LayerOutline& layer) {
+uint64_t packed_layer_size(const LayerOutline& layer) {
+  using rdb::sparse::packed_size;
   const size_t last_size = size_of_page(layer.shape.bytes(), layer.has_page.size() - 1);
   const uint64_t missing = (layer.missing_bytes - (layer.has_page.back() ? 0 : last_size)) / kPageBytes;
   const uint64_t existing = layer.has_page.size() - 1 - missing;
@@ -62,10 +34,7 @@ void append_up_to_bits(std::string& out, const LayerOutline& layer) {
   rdb::append_unsigned_field(out, shape.bits);
   rdb::append_unsigned_field(out, shape.exponent);
   rdb::append_tag(out, rdb::ModuleTag::kString);
-  if (is_sparse(layer)) {
-    out.push_back(static_cast<char>(0xc0 | std::to_underlying(rdb::StringEncoding::kLzf)));
-    rdb::append_length(out, packed_size(layer));
-  }
+  if (is_sparse(layer)) rdb::sparse::append_head(out, packed_layer_size(layer));
   rdb::append_length(out, shape.bytes());
 }
 
@@ -73,7 +42,7 @@ void append_page(std::string& out, const LayerOutline& layer, uint64_t index, st
   if (index == 0) append_up_to_bits(out, layer);
   const size_t size = size_of_page(layer.shape.bytes(), index);
   if (is_sparse(layer)) {
-    bytes.empty() ? append_zeros(out, size) : append_as_literals(out, bytes);
+    bytes.empty() ? rdb::sparse::append_zeros(out, size) : rdb::sparse::append_literals(out, bytes);
   } else {
     out.append(bytes).append(size - bytes.size(), '\0');
   }
