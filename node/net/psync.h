@@ -16,8 +16,8 @@ inline constexpr std::string_view kJsonCapability = "guccho-json";
 inline constexpr std::string_view kBloomCapability = "guccho-bloom";
 inline constexpr std::string_view kSketchCapability = "guccho-sketches";
 inline constexpr std::array<std::string_view, 13> kCapabilitiesRequest = {
-    "REPLCONF", "capa",          "eof",  "capa",          "psync2", "capa", kFieldExpiryCapability,
-    "capa",     kJsonCapability, "capa", kBloomCapability, "capa", kSketchCapability};
+    "REPLCONF", "capa",          "eof",  "capa",           "psync2", "capa",           kFieldExpiryCapability,
+    "capa",     kJsonCapability, "capa", kBloomCapability, "capa",   kSketchCapability};
 // Valkey sends hash fields that expire only after this request. Redis answers it with an error, which does no harm.
 inline constexpr std::array<std::string_view, 3> kVersionRequest = {"REPLCONF", "version", kValkeyVersion};
 

@@ -1,5 +1,5 @@
 # The value types. A new type needs its folder, and its name in this line.
-set(GUCCHO_TYPES string list set zset hash stream json bloom suggestions CACHE INTERNAL "")
+set(GUCCHO_TYPES string list set zset hash stream json bloom suggestions cuckoo count_min top_k t_digest CACHE INTERNAL "")
 
 # guccho_type_registry(NAME TYPES string ... [DEPS lib ...]): tells the store, RDB and the command table which types exist.
 # A program that uses one of these links one registry.
@@ -13,14 +13,14 @@ function(guccho_type_registry name)
   guccho_precompile(${name} guccho_hot_headers)
 endfunction()
 
-foreach(type ${GUCCHO_TYPES})
+foreach(type ${GUCCHO_TYPES} sketches)  # the last folder has what four types share
   file(GLOB own_values CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${type}/*.cc)
   file(GLOB own_commands CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${type}/commands/*.cc)
   list(REMOVE_ITEM own_values ${type}/type.cc)
   list(APPEND values ${own_values})
   list(APPEND commands ${own_commands})
-  list(APPEND definitions ${type}/type.cc)
 endforeach()
+list(TRANSFORM GUCCHO_TYPES APPEND /type.cc OUTPUT_VARIABLE definitions)
 
 guccho_library(guccho_values SOURCES ${values} DEPS guccho_store guccho_rdb guccho_resp guccho_search)
 # The packages' own targets define macros, with which the precompiled header would not fit.

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Bloom filters beside our own strings, and suggestions as their dictionary grows: CPU time at pipeline 16, and memory."""
+"""Filters and sketches beside our own strings, and suggestions as their dictionary grows: CPU time at pipeline 16, and memory."""
 
 import argparse
 import contextlib
@@ -56,6 +56,21 @@ def measure_filter(rounds: int) -> None:
         print(f"BF.RESERVE of the largest capacity: {(time.perf_counter() - start) * 1000:.1f} ms")
 
 
+def measure_sketches(rounds: int) -> None:
+    keys = 100_000
+    sketches = [(("CF.RESERVE", "sketch", ITEMS), ("CF.ADD", "sketch", "item:__rand_int__"), 100 * ITEMS),
+                (("CMS.INITBYPROB", "sketch", 0.001, 0.01), ("CMS.INCRBY", "sketch", "item:__rand_int__", 1), keys),
+                (("TOPK.RESERVE", "sketch", 100, 2000, 7, 0.9), ("TOPK.ADD", "sketch", "item:__rand_int__"), keys),
+                (("TDIGEST.CREATE", "sketch"), ("TDIGEST.ADD", "sketch", "1.__rand_int__"), ITEMS)]
+    with contextlib.ExitStack() as stack:
+        node = start_node(stack)
+        fill(node, SET, keys)
+        for creation, write, items in sketches:
+            node.call("UNLINK", "sketch")
+            node.call(*creation)
+            compare(f"CPU of {write[0]} against SET", rounds, (node, write, OPERATIONS, items), (node, SET, OPERATIONS, keys))
+
+
 def cpu_of(node: Server, requests: Sequence[Sequence[str]]) -> float:
     before = cpu_seconds(node.process.pid)
     with node.connect() as client:
@@ -87,6 +102,7 @@ def main() -> None:
     parser.add_argument("--rounds", type=int, default=7)
     rounds = parser.parse_args().rounds
     measure_filter(rounds)
+    measure_sketches(rounds)
     measure_suggestions(rounds)
 
 

@@ -68,7 +68,8 @@ class CommandTable(Case):
         ours = set(self.commands_of(self.server(GUCCHO)))
         theirs = set(self.commands_of(self.server(REDIS)))
         self.assertEqual(theirs - ours, set(MISSING))
-        self.assertEqual({name for name in ours - theirs if not name.startswith(("json.", "ft.", "bf."))}, set(NEWER))
+        of_modules = ("json.", "ft.", "bf.", "cf.", "cms.", "topk.", "tdigest.")
+        self.assertEqual({name for name in ours - theirs if not name.startswith(of_modules)}, set(NEWER))
 
     def test_every_command_that_both_have(self):
         ours = self.commands_of(self.server(GUCCHO))
@@ -86,7 +87,8 @@ class CommandTable(Case):
     def test_acl_cat(self):
         ours, theirs = self.server(GUCCHO), self.server(REDIS)
         both = set(self.commands_of(ours)) & set(self.commands_of(theirs))
-        self.assertEqual(ours.call("ACL", "CAT"), [*theirs.call("ACL", "CAT"), b"json", b"search", b"bloom"])
+        self.assertEqual(ours.call("ACL", "CAT"), [*theirs.call("ACL", "CAT"), b"json", b"search", b"bloom",
+                                                   b"cuckoo", b"cms", b"topk", b"tdigest"])
         for category in theirs.call("ACL", "CAT"):
             with self.subTest(category=category):
                 listed = [{name.decode() for name in server.call("ACL", "CAT", category)} & both

@@ -32,6 +32,12 @@ class LastRelease(TransferCase):
             self.assertEqual(replica.call("BF.EXISTS", "drunk", word), 1)
             self.assertEqual(replica.call("FT.SUGGET", "drinks", word[:3]), [word.encode()])
 
+    def test_a_shard_refuses_sketches_while_it_has_a_replica_of_the_last_release(self):
+        new, old = self.mixed(1, 1)[0].servers
+        for request in (("CF.ADD", "k", "a"), ("CMS.INITBYDIM", "k", 9, 2), ("TOPK.RESERVE", "k", 3), ("TDIGEST.CREATE", "k")):
+            self.assertIn("TypeUnknown", str(new.ask(*request)))
+        self.assertEqual((new.call("DBSIZE"), old.info("replication")["master_link_status"]), (0, "up"))
+
     def test_slots_move_there_and_back(self):
         cluster, router_port = self.mixed(2, 0)
         new, old = cluster.servers

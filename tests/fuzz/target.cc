@@ -14,6 +14,8 @@ std::span<const Target> targets() {
       {"bloom_chunks", bloom_chunks, bloom_chunks_seeds},
       {"bloom_value", bloom_value, bloom_value_seeds},
       {"bus", bus, bus_seeds},
+      {"count_min_value", count_min_value, count_min_value_seeds},
+      {"cuckoo_value", cuckoo_value, cuckoo_value_seeds},
       {"hyperloglog", hyperloglog, hyperloglog_seeds},
       {"json_path", json_path, json_path_seeds},
       {"json_text", json_text, json_text_seeds},
@@ -30,8 +32,11 @@ std::span<const Target> targets() {
       {"s3_reply", s3_reply, s3_reply_seeds},
       {"script_head", script_head, script_head_seeds},
       {"search_query", search_query, search_query_seeds},
+      {"sketch_chunks", sketch_chunks, sketch_chunks_seeds},
       {"structs", structs, structs_seeds},
       {"suggestions_value", suggestions_value, suggestions_value_seeds},
+      {"t_digest_value", t_digest_value, t_digest_value_seeds},
+      {"top_k_value", top_k_value, top_k_value_seeds},
   };
   return kTargets;
 }

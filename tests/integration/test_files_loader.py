@@ -54,7 +54,7 @@ class Loader(FilesCase):
     @slow
     def test_what_cannot_be_replayed(self):
         for tail, why in ((b"junk\r\n", "no command"), (bytes(100), "no command"), (SET[:-2] + b"xx", "no command"),
-                          (SET.replace(b"$5", b"$500"), "over other commands"), (encode("CF.ADD", "k", 1), "not known"),
+                          (SET.replace(b"$5", b"$500"), "over other commands"), (encode("GRAPH.ADD", "k", 1), "not known"),
                           (encode("SET", "k"), "number of arguments"), (encode("LPUSH", "k", 1), "WRONGTYPE"),
                           (encode("SELECT", 16), "database"), (encode("RENAME", "a", "b"), "no such key"),
                           (encode("SUBSCRIBE", "x"), "no server replicates"), (encode("EXEC"), "without MULTI")):

@@ -19,6 +19,7 @@ class FollowedByRedis(RouterCase):
         client.call("SET", here, "old")
         for make, word in ((("JSON.SET", there, "$", "[1]"), "JsonUnknown"),
                            (("BF.ADD", there, "item"), "TypeUnknown"), (("FT.SUGADD", there, "text", 1), "TypeUnknown"),
+                           (("CF.ADD", there, "item"), "TypeUnknown"),
                            (("HSETEX", there, "PXAT", FAR, "FIELDS", 1, "a", 1), "FieldExpiryUnknown")):
             client.pipeline([("DEL", there), make])
             payload = client.call("DUMP", there)
@@ -52,7 +53,8 @@ class FollowedByRedis(RouterCase):
         replica = self.server(REDIS, cluster=False, replicaof=f"127.0.0.1 {target.port}")
         until(lambda: replica.info("replication")["master_link_status"] == "up", 20, "Redis follows")
         target.call("SET", "old", 1)
-        for make, word in ((("JSON.SET", "new", "$", "[1]"), "JsonUnknown"), (("BF.ADD", "new", "item"), "TypeUnknown")):
+        for make, word in ((("JSON.SET", "new", "$", "[1]"), "JsonUnknown"), (("BF.ADD", "new", "item"), "TypeUnknown"),
+                           (("TDIGEST.CREATE", "new"), "TypeUnknown")):
             source.call("FLUSHALL")
             source.call(*make)
             backups = self.enterContext(tempfile.TemporaryDirectory(prefix="guccho-backups-"))

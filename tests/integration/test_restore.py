@@ -129,9 +129,9 @@ class Files(RestoreCase):
         key = b"\xfc" + FAR.to_bytes(8, "little") + b"\x07" + text(b"doc") + JSON_TYPE + b"\x05" + text(b"{}") + b"\0"
         self.expect_refused(rdb(key), '"doc" has the module type ReJSON-RL.*--skip-modules')
         self.expect_refused(rdb(index), "ReJSON-RL")
-        self.expect_refused(aof("CF.ADD doc 1"), "CF.ADD")
+        self.expect_refused(aof("GRAPH.ADD doc 1"), "GRAPH.ADD")
         self.assertEqual(self.restore(rdb(unused, string(b"k"))).result(), {"outcome": "Restored", "id": "", "keys": 1})
-        content = rdb(unused, index, key, string(b"k")) + aof("CF.ADD doc 1", "RENAME doc other")
+        content = rdb(unused, index, key, string(b"k")) + aof("GRAPH.ADD doc 1", "RENAME doc other")
         result = self.restore(content, "--skip-modules").result()
         self.assertEqual([result[f"skippedModule{kind}"] for kind in ("Keys", "Records", "Commands")], [1, 1, 1])
         self.assertEqual((self.node.call("KEYS", "*"), self.node.call("TTL", "k")), ([b"k"], -1))
@@ -144,7 +144,7 @@ class Files(RestoreCase):
         index = b"\xf7" + of_search + b"\x02\x01\x02\x01\x05" + text(b"books\0") + b"\0"
         self.expect_refused(rdb(index), "such as books.*guccho import")
         content = rdb(index, b"\x07" + text(b"doc") + JSON_TYPE + b"\x05" + text(b"{}") + b"\0", string(b"k")) + aof(
-            "CF.ADD f 1", "SET k 2"
+            "GRAPH.ADD f 1", "SET k 2"
         )
         self.start("restore", "--from", self.place(content), "--to", uri(self.node), "--match", "k").result()
         self.assertEqual(self.node.call("GET", "k"), b"2")

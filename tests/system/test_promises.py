@@ -67,7 +67,7 @@ class Failures(Ordeal):
 
     def test_a_replica_of_the_last_release(self):
         released = Kind("guccho", last_release.program("guccho-node"), {})
-        cluster, table = self.cluster_with_table(2, 1, kinds=[GUCCHO, GUCCHO, released, released])
+        cluster, table = self.cluster_with_table(2, 1, only_released=True, kinds=[GUCCHO, GUCCHO, released, released])
         with table.running():
             hand_over(cluster, cluster.servers[3])
         self.expect_kept_by(table, cluster)

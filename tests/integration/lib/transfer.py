@@ -19,6 +19,8 @@ LIBRARY = "#!lua name=kept\nredis.register_function('kept', function() return 7 
 READ: dict[str, tuple[Any, ...]] = {"string": ("GET",), "hash": ("HGETALL",), "list": ("LRANGE", 0, -1), "set": ("SMEMBERS",),
                                     "zset": ("ZRANGE", 0, -1, "WITHSCORES"), "stream": ("XRANGE", "-", "+"),
                                     "ReJSON-RL": ("JSON.GET",), "MBbloom--": ("BF.SCANDUMP", 1),
+                                    "MBbloomCF": ("CF.SCANDUMP", 1), "CMSk-TYPE": ("CMS.INFO",),
+                                    "TopK-TYPE": ("TOPK.LIST", "WITHCOUNT"), "TDIS-TYPE": ("TDIGEST.QUANTILE", 0, 0.5, 1),
                                     "trietype0": ("FT.SUGGET", "", "MAX", 10**6, "WITHSCORES", "WITHPAYLOADS")}
 
 

@@ -28,17 +28,18 @@ def is_complete(info: dict[str, str]) -> bool:
 
 
 class Ordeal(RouterCase):
-    def table_at(self, port: Callable[[], int]) -> Table:
-        table = Table(port)
+    def table_at(self, port: Callable[[], int], only_released: bool = False) -> Table:
+        table = Table(port, only_released)
         self.addCleanup(table.close)
         table.begin()
         return table
 
-    def cluster_with_table(self, primaries: int, replicas: int, **directives: Any) -> tuple[Cluster, Table]:
+    def cluster_with_table(self, primaries: int, replicas: int, only_released: bool = False,
+                           **directives: Any) -> tuple[Cluster, Table]:
         """The clients use the first node's router port. The nodes have default settings."""
         usual = {"kinds": [KIND] * primaries * (1 + replicas), "io_threads": 2}
         cluster = self.routed(primaries, replicas, **(usual | directives))
-        return cluster, self.table_at(lambda: cluster.servers[0].router_port)
+        return cluster, self.table_at(lambda: cluster.servers[0].router_port, only_released)
 
     def expect_kept(self, table: Table, ports: list[int]) -> None:
         """The data is right, each feature goes on without help, and all nodes at these ports live and become complete."""

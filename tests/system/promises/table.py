@@ -153,10 +153,11 @@ class Client:
 class Table:
     """`port` gives the router port for the next connection."""
 
-    def __init__(self, port: Callable[[], int]) -> None:
+    def __init__(self, port: Callable[[], int], only_released: bool = False) -> None:
         chosen = os.environ.get("GUCCHO_WORKLOADS", "")
         kinds = [kind for kind in WORKLOADS if not chosen or kind.__name__ in chosen.split(",")]
         assert kinds, f"GUCCHO_WORKLOADS names no workload: {chosen}"
+        kinds = [kind for kind in kinds if kind.is_released or not only_released]
         if all(kind.belongs_to_cluster for kind in kinds):
             kinds.append(Strings)  # some ordeals cannot happen without keys
         self.clients = [Client(kind(), port) for kind in kinds]

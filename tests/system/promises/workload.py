@@ -43,6 +43,7 @@ class Workload:
     value_type = ""  # a folder of node/types
     # Each node holds all of such a state, and no flush or copy of keys concerns it. Its steps may be repeated.
     belongs_to_cluster = False
+    is_released = True  # A shard with a replica of the last release refuses a type that this release lacks.
 
     def __init__(self) -> None:
         self.name = type(self).__name__

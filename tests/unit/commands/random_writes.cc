@@ -90,6 +90,23 @@ const std::vector<WriteFamily> kWriteFamilies = {
     {"FT.SUGADD %K %E %i",
      {},
      {"FT.SUGADD %k %e %i |INCR |PAYLOAD,%v", "FT.SUGADD %k %o %i", "FT.SUGDEL %k %e", "FT.SUGDEL %k 1|2|3"}},
+    {"CF.INSERT %K CAPACITY 64|64|3000|300000 ITEMS %E %n",
+     {},
+     {"CF.ADD|CF.ADDNX %k %o|%e", "CF.INSERT|CF.INSERTNX %k |CAPACITY,4 ITEMS %o %e 1 1 1", "CF.DEL %k 1|%n|%e",
+      "CF.DEL %k %n", "CF.COMPACT %k", "CF.RESERVE %k 12|300000 |BUCKETSIZE,3 |EXPANSION,0|EXPANSION,2",
+      "CF.LOADCHUNK %k 9|17|4100|%o 12345678|abc"}},
+    {"CMS.INITBYDIM %K 700|700|23000 3",
+     {"CMS.INCRBY %K %e %c %e %c %o 1"},
+     {"CMS.INCRBY %k %e %c |%o,%n", "CMS.MERGE %k 1,%k|2,%k,%k|2,%k,%k,WEIGHTS,%n,%i", "CMS.MERGE %k 1 %k WEIGHTS 0",
+      "CMS.INITBYDIM,%k,700,3|CMS.INITBYPROB,%k,0.01,0.1", "CMS.LOADCHUNK %k 9|4100|%o 12345678|abc"}},
+    {"TOPK.RESERVE %K 1|4|300 5|5|17000 2 0.9",
+     {"TOPK.ADD %K %v %v %e %e %e %o"},
+     {"TOPK.ADD %k %v |%e,%o", "TOPK.INCRBY %k %v %c |%o,%i", "TOPK.INCRBY %k %o 1000", "TOPK.RESERVE %k 1|3",
+      "TOPK.LOADCHUNK %k 9|17|%o 12345678|abc"}},
+    {"TDIGEST.CREATE %K COMPRESSION 1|1|50|3000",
+     {"TDIGEST.ADD %K %i %i %i %o %o %o %o %o %o %o %o %o"},
+     {"TDIGEST.ADD %k %i |%o,%o,%o,%e,%e", "TDIGEST.ADD %k %o %o %o %o",
+      "TDIGEST.MERGE %k 1,%k|2,%k,%k |COMPRESSION,2 |OVERRIDE", "TDIGEST.RESET|TDIGEST.CREATE %k"}},
 };
 
 std::vector<std::string_view> cut_at(char separator, std::string_view text) {

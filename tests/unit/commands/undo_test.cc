@@ -72,6 +72,9 @@ uint64_t checksum(const Entry& entry) {
       return sum;
     case store::Type::kBloom:
     case store::Type::kSuggestions:
+    case store::Type::kCuckoo:
+    case store::Type::kCountMin:
+    case store::Type::kTopK:
       return digest_of_dump(entry);
     default:
       return hash_bytes(rdb::dump(entry, false));

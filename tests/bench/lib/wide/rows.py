@@ -19,6 +19,8 @@ ROWS: dict[str, list[str]] = {
     "none": [
         "PING", "INFO", "PUBLISH news $text", "SPUBLISH news $text", f'EVAL "{LIMITER}" 1 $new',
         "SET $new $text NX EX $seconds", "SETNX $new $text", "MSETNX $new $text $new $text", "BF.RESERVE $new 0.01 1000",
+        "CF.RESERVE $new 1000", "CMS.INITBYDIM $new 2000 5", "CMS.INITBYPROB $new 0.001 0.01", "TOPK.RESERVE $new 10",
+        "TDIGEST.CREATE $new",
         "MULTI ; INCR $new ; EXPIRE $new $seconds ; EXEC", "WATCH $new ; MULTI ; SET $new $text ; EXEC",
     ],
     "string": [
@@ -121,6 +123,22 @@ ROWS: dict[str, list[str]] = {
         "BF.MEXISTS $key 10x[$any_member]", "BF.CARD $key", "BF.INFO $key", "BF.SCANDUMP $key 1",
     ],
     "suggestions": ["FT.SUGADD $key $fresh $number", "FT.SUGGET $key item-1", "FT.SUGDEL $key $member", "FT.SUGLEN $key"],
+    "cuckoo": [
+        "CF.ADD $key $fresh", "CF.ADDNX $key $fresh", "CF.INSERT $key ITEMS 3x[$fresh]", "CF.INSERTNX $key ITEMS 3x[$fresh]",
+        "CF.EXISTS $key $member", "CF.MEXISTS $key 10x[$any_member]", "CF.COUNT $key $member", "CF.DEL $key $member",
+        "CF.COMPACT $key", "CF.INFO $key", "CF.SCANDUMP $key 1",
+    ],
+    "count_min": ["CMS.INCRBY $key $member 3", "CMS.QUERY $key 10x[$any_member]", "CMS.INFO $key", "CMS.MERGE $key 1 $key2"],
+    "top_k": [
+        "TOPK.ADD $key $any_member", "TOPK.INCRBY $key $any_member 20", "TOPK.QUERY $key $member", "TOPK.COUNT $key $member",
+        "TOPK.LIST $key WITHCOUNT", "TOPK.INFO $key",
+    ],
+    "t_digest": [
+        "TDIGEST.ADD $key $number", "TDIGEST.QUANTILE $key 0.5 0.99", "TDIGEST.CDF $key $number", "TDIGEST.RANK $key $number",
+        "TDIGEST.REVRANK $key $number", "TDIGEST.BYRANK $key $index", "TDIGEST.BYREVRANK $key $index", "TDIGEST.MIN $key",
+        "TDIGEST.MAX $key", "TDIGEST.TRIMMED_MEAN $key 0.1 0.9", "TDIGEST.INFO $key", "TDIGEST.MERGE $new 2 $key $key2",
+        "TDIGEST.RESET $key",
+    ],
     "index": [
         "FT.SEARCH people '@age:[500 9000]' SORTBY age", "FT.AGGREGATE people * GROUPBY 1 @team REDUCE COUNT 0",
         "FT.TAGVALS people team", "FT.INFO people", "HSET $key about $text",
@@ -132,7 +150,8 @@ SETUP = {"string": [["SCRIPT", "LOAD", READER], ["FUNCTION", "LOAD", "REPLACE", 
 
 # The commands on data that have no row, by the reason.
 WITHOUT_ROW = {
-    "they are for debugging": ["BF.DEBUG", "PFDEBUG"],
+    "they are for debugging": ["BF.DEBUG", "CF.DEBUG", "PFDEBUG"],
     "they need another eviction policy, or run the handler of another row": ["OBJECT FREQ", "RESTORE-ASKING"],
     "it takes the chunks of BF.SCANDUMP in turn": ["BF.LOADCHUNK"],
+    "they take the chunks of a sketch in turn": ["CF.LOADCHUNK", "CMS.LOADCHUNK", "TOPK.LOADCHUNK"],
 }

@@ -63,6 +63,10 @@ SHAPES: dict[str, tuple[Shape, ...]] = {
     "json": collection("JSON.ARRAPPEND $key $.items | $number", 20, start=DOCUMENT),
     "bloom": collection("BF.MADD $key | $member", 80, start="BF.RESERVE $key 0.01 $size"),
     "suggestions": collection("FT.SUGADD $key $member $number", 40),
+    "cuckoo": collection("CF.INSERT $key ITEMS | $member", 80, start="CF.RESERVE $key $size EXPANSION 2"),
+    "count_min": collection("CMS.INCRBY $key | $member 1", 80, start="CMS.INITBYDIM $key $size 5"),
+    "top_k": collection("TOPK.ADD $key | $any_member", 80, start="TOPK.RESERVE $key 10 $size 5 0.9"),
+    "t_digest": collection("TDIGEST.ADD $key | $number", 80, start="TDIGEST.CREATE $key"),
     "index": (Shape(200, start=PERSON), Shape(20_000, start=PERSON)),
 }
 
