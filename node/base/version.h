@@ -27,6 +27,7 @@ struct Module {
 inline constexpr Module kJsonModule{"ReJSON", 80000};
 inline constexpr Module kSearchModule{"search", 21020};
 inline constexpr Module kBloomModule{"bf", 80000};
-inline constexpr std::array kModules = {kJsonModule, kSearchModule, kBloomModule};
+inline constexpr Module kSeriesModule{"timeseries", 80800};
+inline constexpr std::array kModules = {kJsonModule, kSearchModule, kBloomModule, kSeriesModule};
 
 }  // namespace guccho

@@ -14,6 +14,6 @@ guccho_library(guccho_commands
           server/introspection.cc server/introspection_records.cc server/latency.cc server/memory.cc
           server/memory_records.cc server/persistence.cc server/persistence_records.cc server/server.cc
           server/server_records.cc server/hot_keys.cc server/hot_keys_records.cc server/hot_keys_start.cc
-          search/search_records.cc search/shard.cc
+          gather.cc search/search_records.cc search/shard.cc
   DEPS guccho_base guccho_slots guccho_resp guccho_store guccho_config guccho_cluster guccho_routing guccho_acl
        guccho_hotkeys guccho_rdb guccho_scripting guccho_search)

@@ -9,6 +9,6 @@ inline constexpr std::string_view kCategoryNames[] = {
     "@keyspace", "@read",        "@write",      "@set",         "@sortedset", "@list",  "@hash",  "@string",
     "@bitmap",   "@hyperloglog", "@geo",        "@stream",      "@pubsub",    "@admin", "@fast",  "@slow",
     "@blocking", "@dangerous",   "@connection", "@transaction", "@scripting", "@json",  "@search", "@bloom",
-    "@cuckoo",   "@cms",         "@topk",       "@tdigest"};
+    "@cuckoo",   "@cms",         "@topk",       "@tdigest",     "@timeseries"};
 
 }  // namespace guccho::commands

@@ -11,10 +11,15 @@
 
 #include "node/commands/traits.h"
 
+namespace guccho::resp {
+class ReplyWriter;
+}
+
 namespace guccho::commands {
 
 class Context;
 struct ElementMove;
+struct GatheredRow;
 using Handler = void (*)(Context&);
 
 // Flags as COMMAND INFO prints them (Redis 7.2 "command flags").
@@ -75,6 +80,7 @@ enum Category : uint32_t {
   kCatCountMin = 1u << 25,
   kCatTopK = 1u << 26,
   kCatTDigest = 1u << 27,
+  kCatTimeSeries = 1u << 28,
 };
 
 // Where a handler runs.
@@ -150,6 +156,8 @@ struct CommandSpec {
   std::string_view for_one_key = {};
   // For a command that moves an element from its first key to its second: the step at each key.
   ElementMove (*split_move)(std::span<const std::string_view> args) = nullptr;
+  // For Fanout::kGather: writes the reply for these rows, which are in the order of their keys.
+  void (*join)(std::span<const std::string_view> args, std::span<const GatheredRow> rows, resp::ReplyWriter&) = nullptr;
   // The arguments that are numbers of databases.
   std::vector<std::string_view> (*named_databases)(std::span<const std::string_view> args) = nullptr;
   // Whether it waits for the locks of all slots: it changes any keys, cuts a backup, or changes a slot's owner.

@@ -89,6 +89,10 @@ class EffectSink {
   virtual bool keeps_expired() const { return false; }
   // Whether the running write belongs to a script or a transaction that is undone as a whole if the write gets OOM.
   virtual bool undoes_refused_write() const { return false; }
+  // For kUsesLinkedKeys: whether the command may use a key of this slot, which none of its own keys has.
+  virtual bool can_reach(Slot /*slot*/) const { return true; }
+  // The replicated request alone would not repeat this key's change, so a slot move must send the key again.
+  virtual void send_again(const store::KeyRef& /*key*/) {}
   // The last part of a reply: a long string that stays in the store, unchanged, until the next command.
   virtual void reply_stored(Context& context, std::string_view bytes);
   virtual void count_hit() = 0;

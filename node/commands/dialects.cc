@@ -36,6 +36,7 @@ std::optional<Feature> feature_of_module(std::span<const std::string_view> reque
   if (begins_with("json.")) return Feature::kJson;
   if (begins_with("cf.") || begins_with("cms.") || begins_with("topk.") || begins_with("tdigest."))
     return Feature::kSketches;
+  if (begins_with("ts.")) return Feature::kSketches;
   return begins_with("bf.") || begins_with("ft.sug") ? std::optional(Feature::kBloomOrSuggestions) : std::nullopt;
 }
 
@@ -68,7 +69,7 @@ std::vector<std::string_view> without_producer(std::span<const std::string_view>
   return {};
 }
 
-// Modules name their commands like TS.ADD. Redis' own module for vector sets does not.
+// Modules name their commands like GRAPH.QUERY. Redis' own module for vector sets does not.
 bool writes_module_data(std::span<const std::string_view> request) {
   if (feature_of_module(request)) return false;
   return request[0].contains('.') || is_any_of(request[0], {"vadd", "vrem", "vsetattr"}) ||

@@ -31,7 +31,8 @@ enum class ScopeRule : uint8_t {
 
 // How a command runs on the router port when its keys lie on several primaries.
 enum class Spanning : uint8_t {
-  kNever,  // it has at most one key, or is refused
+  kNever,    // it has at most one key, or is refused
+  kOneSlot,  // it is refused
   kByKey,
   kSetTogether,
   kDryRunFirst,  // each primary first gets its share with kDryRunWord at the end, which tells the reply and writes
@@ -71,6 +72,7 @@ enum class Fanout : uint8_t {
   kListKeys,
   kScanKeys,
   kRandomKey,
+  kGather,  // see gather.h
   kInfo,
   kLastSave,
   kRole,
@@ -152,6 +154,7 @@ enum Trait : uint16_t {
   kClearsCommandLog = 1U << 9,
   kWritesAtRandom = 1U << 10,      // a copy of its key cannot tell what it will do
   kForSentinelClients = 1U << 11,  // sentinel-password allows it
+  kUsesLinkedKeys = 1U << 12,      // it may use keys that a value names, as a compaction rule does
 };
 
 }  // namespace guccho::commands

@@ -6,6 +6,7 @@
 
 #include "node/commands/command.h"
 #include "node/store/entry.h"
+#include "node/store/stored_type.h"
 
 namespace guccho::commands {
 
@@ -18,6 +19,9 @@ class TypeCommands {
   // RESTORE has made `entry` of a payload that Redis 7.0 refuses. This function replicates `request` with a payload
   // that every replica takes, which is our own by default.
   virtual void replicate_restored(Context& c, std::span<std::string_view> request, const store::Entry& entry) const;
+  // RENAME or COPY has brought a value to the key `to`. A type whose values name other keys updates those links.
+  virtual void after_rename(Context& /*c*/, const store::KeyRef& /*from*/, const store::KeyRef& /*to*/) const {}
+  virtual void after_copy(store::Keyspace& /*keyspace*/, const store::KeyRef& /*to*/) const {}
 };
 
 // Defined in node/types/registry.cc.

@@ -311,6 +311,15 @@ struct Config {
   uint64_t stream_node_max_bytes = 4096;
   uint64_t stream_node_max_entries = 100;
 
+  // A time series gets these values unless the command that makes it names others.
+  Millis ts_retention_policy{0};
+  uint32_t ts_chunk_size_bytes = 4096;
+  uint8_t ts_encoding = 0;          // the place among the directive's choices
+  uint8_t ts_duplicate_policy = 0;  // likewise
+  Millis ts_ignore_max_time_diff{0};
+  double ts_ignore_max_val_diff = 0;
+  std::string ts_compaction_policy;  // see compaction_policy.h
+
   // A Bloom filter gets these values unless the command that makes it names others.
   double bf_error_rate = 0.01;
   uint64_t bf_initial_size = 100;

@@ -447,6 +447,23 @@ constexpr Directive kDirectives[] = {
     memory<&Config::stream_node_max_bytes>("stream-node-max-bytes", kPlain, 0, kAny, "size of a stream node"),
     number<&Config::stream_node_max_entries>("stream-node-max-entries", kPlain, 0, kAny, "entries of a stream node"),
 
+    // Time series.
+    number<&Config::ts_retention_policy>("ts-retention-policy", kPlain, 0, kAny,
+                                         "default retention of a time series, in milliseconds; 0: it keeps all samples"),
+    special("ts-chunk-size-bytes", Kind::kInteger, kPlain, fields::read_series_chunk_size,
+            fields::print_number<&Config::ts_chunk_size_bytes>, "default CHUNK_SIZE of a time series", 48, kMiB),
+    one_of<&Config::ts_encoding>("ts-encoding", kPlain, "compressed, uncompressed", "default ENCODING of a time series"),
+    one_of<&Config::ts_duplicate_policy>("ts-duplicate-policy", kPlain, "block, last, first, min, max, sum",
+                                         "default DUPLICATE_POLICY of a time series"),
+    number<&Config::ts_ignore_max_time_diff>("ts-ignore-max-time-diff", kPlain, 0, kAny,
+                                             "default of the first limit of IGNORE, in milliseconds"),
+    special("ts-ignore-max-val-diff", Kind::kString, kPlain, fields::read_ignored_difference,
+            fields::print_ignored_difference, "default of the second limit of IGNORE"),
+    special("ts-compaction-policy", Kind::kString, kPlain, fields::read_compaction_policy,
+            fields::print_string<&Config::ts_compaction_policy>,
+            "compaction rules of a time series that its first sample makes, such as max:1M:1d;avg:1h:30d"),
+    unused("ts-num-threads", Kind::kInteger, "3", "the workers run the queries of time series"),
+
     // Bloom filters.
     special("bf-error-rate", Kind::kString, kPlain, fields::read_bloom_error_rate, fields::print_bloom_error_rate,
             "default rate of false positives of a Bloom filter, above 0 and below 1"),

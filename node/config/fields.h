@@ -139,6 +139,10 @@ Status read_percentiles(const Directive& d, Arguments args, Config& c);
 std::string print_percentiles(const Directive& d, const Config& c);
 Status read_bloom_error_rate(const Directive& d, Arguments args, Config& c);
 std::string print_bloom_error_rate(const Directive& d, const Config& c);
+Status read_compaction_policy(const Directive& d, Arguments args, Config& c);
+Status read_series_chunk_size(const Directive& d, Arguments args, Config& c);
+Status read_ignored_difference(const Directive& d, Arguments args, Config& c);
+std::string print_ignored_difference(const Directive& d, const Config& c);
 Status read_tls_protocols(const Directive& d, Arguments args, Config& c);
 
 }  // namespace fields

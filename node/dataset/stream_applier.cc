@@ -130,6 +130,7 @@ void StreamApplier::find_place(Command& command, std::span<const std::string_vie
   command.place.slot = key_slot(args[command.key]);
   command.worker = node_.owner_of(command.place.slot);
   command.has_keys = true;
+  if (spec.has(commands::kUsesLinkedKeys) && node_.worker_count() > 1) command.worker.reset();
   if (spec.one_key) return;
   for (const commands::KeyPosition& k : std::span(keys_).subspan(1)) {
     const Slot slot = key_slot(args[k.index]);
@@ -151,6 +152,8 @@ Batch& StreamApplier::add(const Command& command, std::span<const std::string_vi
     batch.add_partition(*command.worker);
   } else if (!command.has_keys || command.place.reach == commands::Reach::kAll) {
     joint_needs_section_ = true;
+  } else if (command.spec->has(commands::kUsesLinkedKeys)) {
+    for (uint16_t worker = 0; worker < node_.worker_count(); ++worker) batch.add_partition(worker);
   } else if (commands::find_keys(*command.spec, args, keys_)) {
     for (const commands::KeyPosition& key : keys_) batch.add_partition(node_.owner_of(key_slot(args[key.index])));
   }

@@ -41,7 +41,8 @@ std::string_view refusal_for(Feature unknown) {
   if (unknown == Feature::kBloomOrSuggestions)
     return "TypeUnknown: there are Bloom filters or suggestions here, and the replica is not Guccho";
   if (unknown == Feature::kSketches)
-    return "TypeUnknown: there are cuckoo filters or sketches here, and the replica is older or is not Guccho";
+    return "TypeUnknown: there are time series, cuckoo filters or sketches here, and the replica is older or is not "
+           "Guccho";
   return "FieldExpiryUnknown: hashes here have fields that expire, and the replica did not say that it knows them (for "
          "Redis 7.4, set repl-assume-field-expiry)";
 }

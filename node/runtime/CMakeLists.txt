@@ -38,7 +38,7 @@ guccho_library(guccho_runtime
           router/fanout/info_totals.cc router/fanout/on_channels.cc router/fanout/on_clients.cc router/fanout/on_info.cc
           router/fanout/on_logs.cc router/fanout/on_nodes.cc router/fanout/on_scan.cc router/fanout/on_scripts.cc
           router/fanout/on_settings.cc router/fanout/on_shards.cc router/fanout/procedures.cc router/fanout/script_copier.cc
-          router/fanout/on_hot_keys.cc router/fanout/port_directory.cc router/fanout/settings_copier.cc
+          router/fanout/on_gather.cc router/fanout/on_hot_keys.cc router/fanout/port_directory.cc router/fanout/settings_copier.cc
           router/commit/copies.cc router/commit/fiber.cc router/commit/lock_recovery.cc router/commit/scratch.cc
           router/commit/script_fiber.cc router/commit/script_fibers.cc router/commit/span.cc router/commit/attempt.cc
           router/commit/attempt_commit.cc router/commit/finishes.cc router/commit/further_locks.cc

@@ -17,7 +17,7 @@ inline constexpr std::array kAllFeatures = {Feature::kFieldExpiry, Feature::kJso
 
 constexpr std::optional<Feature> feature_of(Type type) {
   if (type == Type::kBloom || type == Type::kSuggestions) return Feature::kBloomOrSuggestions;
-  if (type >= Type::kCuckoo && type <= Type::kTDigest) return Feature::kSketches;
+  if (type >= Type::kSeries && type <= Type::kTDigest) return Feature::kSketches;
   return type == Type::kJson ? std::optional(Feature::kJson) : std::nullopt;
 }
 

@@ -126,7 +126,7 @@ void Keyspace::restore(const KeyRef& key, const SavedValue& saved) {
   if (saved.capacity != 0)
     entry->set_external({alloc_.allocate(saved.capacity), static_cast<uint32_t>(saved.bytes.size()), saved.capacity});
   copy_bytes(saved.bytes, saved.capacity != 0 ? entry->external().data : entry->payload_data());
-  note_fields(key, *entry);
+  note_arrival(key, *entry);
 }
 
 void Keyspace::journal_expiry(const Entry& entry) {
@@ -169,7 +169,7 @@ void Keyspace::put_back(const KeyRef& key, Entry* entry) {
   const Charge charge(*this, key.slot);
   attach(key, entry, entry->expiry());
   counters(key.slot).bytes.add(memory_usage(*entry));
-  note_fields(key, *entry);
+  note_arrival(key, *entry);
 }
 
 void Keyspace::discard_kept(const KeyRef& key, Entry* entry) {

@@ -90,6 +90,16 @@ Entry* Keyspace::find_live(const KeyRef& key, UnixMillis now, Touch touch) {
   return entry;
 }
 
+Entry* Keyspace::find_holder(Slot slot, uint64_t hash, const Structure* value) {
+  std::vector<void*> found;
+  table(slot).find_all(hash, found);
+  for (void* item : found) {
+    auto* entry = static_cast<Entry*>(item);
+    if (entry->is_external() && entry->external().data == value) return entry;
+  }
+  return nullptr;
+}
+
 size_t Keyspace::memory_usage(const Entry& entry) const {
   size_t bytes = SlabAllocator::footprint(entry.allocation_size());
   if (entry.is_external()) {
@@ -147,8 +157,9 @@ void Keyspace::note_bound(const KeyRef& key, int64_t millis) {
 }
 
 // For an entry whose value came from elsewhere.
-void Keyspace::note_fields(const KeyRef& key, const Entry& entry) {
+void Keyspace::note_arrival(const KeyRef& key, const Entry& entry) {
   if (entry.has_timed_fields()) note_bound(key, stored_type(entry.type()).timed_fields()->expiry_bound(entry));
+  if (entry.is_external() && entry.external().is_structure()) stored_type(entry.type()).note_arrival(*this, key, entry);
 }
 
 // ---- entries ----
@@ -377,7 +388,7 @@ Entry* Keyspace::move_from(Keyspace& source, const KeyRef& from, const KeyRef& t
   }
   copy_bytes(entry->payload(), moved->payload_data());
   moved->set_access(entry->access());
-  note_fields(to, *moved);
+  note_arrival(to, *moved);
   if (!stays) alloc_.borrow(source.alloc_, value_bytes);
   if (moved->is_external() && moved->external().is_structure()) moved->external().structure()->change_allocator(alloc_);
   counters(to.slot).bytes.add(value_bytes);
@@ -417,7 +428,7 @@ Entry* Keyspace::copy_from(Keyspace& source, const KeyRef& from, const KeyRef& t
     external.data = data;
   }
   made->set_external(external);
-  note_fields(to, *made);
+  note_arrival(to, *made);
   return made;
 }
 

@@ -40,6 +40,7 @@ namespace guccho::store {
 
 class Snapshot;
 class Structure;
+struct Posting;
 
 // Thresholds of the packed encodings, named as their directives. Changing them affects later writes only.
 struct PackedLimits {
@@ -364,6 +365,13 @@ class Keyspace {
   void count_timed_hash(Slot slot, size_t delta) { count_feature(slot, Feature::kFieldExpiry, delta); }
   SlabAllocator& allocator() { return alloc_; }
   Rng& rng() { return rng_; }
+  // The root of the index that finds time series by their labels.
+  Posting*& postings() { return postings_; }
+  // The entry that has this value, unless the value was deleted.
+  Entry* find_holder(Slot slot, uint64_t hash, const Structure* value);
+  // Whether a value has ever named a key of another slot, which may lie in another partition. Any thread.
+  bool links_slots() const { return links_slots_.get(); }
+  void note_link_between_slots() { links_slots_.set(true); }
 
  private:
   friend class IncomingValue;
@@ -409,7 +417,7 @@ class Keyspace {
   void count_feature(Slot slot, Feature feature, size_t delta);
   void note_expiry(const KeyRef& key, UnixMillis when) { note_bound(key, when.time_since_epoch().count()); }
   void note_bound(const KeyRef& key, int64_t millis);
-  void note_fields(const KeyRef& key, const Entry& entry);
+  void note_arrival(const KeyRef& key, const Entry& entry);
   // Puts `fresh` (of the same key) where `old` is; frees old's allocation, not what its External refers to.
   void exchange(const KeyRef& key, Entry* old, Entry* fresh);
   Entry* reformat(const KeyRef& key, Entry* old, uint8_t repr, size_t payload_size, std::optional<UnixMillis> expiry);
@@ -483,6 +491,8 @@ class Keyspace {
   Relaxed<size_t> pending_;
   Relaxed<size_t> kept_for_snapshot_;
   Relaxed<size_t> snapshot_copies_;
+  Posting* postings_ = nullptr;
+  Relaxed<bool> links_slots_;
   bool journaled_ = false;
   bool is_observed_ = false;  // by changes_ or observer_
   std::unique_ptr<Snapshot> snapshot_;

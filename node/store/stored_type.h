@@ -50,6 +50,8 @@ class StoredType {
   // Begins a snapshot's walk through a value for which ValueWalk::suits() holds.
   virtual std::unique_ptr<ValueWalk> walk(uint64_t id, Slot slot, const Entry& entry, SnapshotSink& sink,
                                           SlabAllocator& alloc) const = 0;
+  // A Structure has come to this key from another one, or an undo has put it back.
+  virtual void note_arrival(Keyspace& /*keyspace*/, const KeyRef& /*key*/, const Entry& /*entry*/) const {}
   // Null if the type's values have no fields that expire.
   virtual const TimedFields* timed_fields() const { return nullptr; }
 };

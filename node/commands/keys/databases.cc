@@ -8,6 +8,7 @@
 #include "node/commands/ranges.h"
 #include "node/commands/room.h"
 #include "node/commands/text.h"
+#include "node/commands/type_commands.h"
 #include "node/store/keyspace.h"
 
 namespace guccho::commands {
@@ -131,7 +132,7 @@ void handlers::copy(Context& c) {
   const bool copies = c.find_for_write(to) == nullptr || options->replace;
   if (copies && !check_room(c, bytes)) return c.use_database(c.caller.db);
   if (copies) {
-    c.data(to).copy_from(source, from, to);
+    commands_of(c.data(to).copy_from(source, from, to)->type()).after_copy(c.data(to), to);
     c.created(to.bytes);
     c.changed(to.bytes, config::kNotifyGeneric, "copy_to");
   }

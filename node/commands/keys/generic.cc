@@ -10,6 +10,7 @@
 #include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/commands/times.h"
+#include "node/commands/type_commands.h"
 #include "node/store/keyspace.h"
 
 namespace guccho::commands::handlers {
@@ -42,7 +43,8 @@ void rename(Context& c, bool only_if_new) {
   if (only_if_new && taken) return c.reply.integer(0);
   if (!same) {
     if (!check_room(c, copied_bytes)) return;
-    c.data(to).move_from(c.data(from), from, to);
+    const store::Type type = c.data(to).move_from(c.data(from), from, to)->type();
+    commands_of(type).after_rename(c, from, to);
     c.created(to.bytes);
     c.changed(from.bytes, config::kNotifyGeneric, "rename_from");
     c.changed(to.bytes, config::kNotifyGeneric, "rename_to");

@@ -8,6 +8,7 @@
 #include "node/base/glob.h"
 #include "node/cluster/view.h"
 #include "node/commands/cluster/cluster_request.h"
+#include "node/commands/gather.h"
 #include "node/commands/host.h"
 #include "node/commands/keys/all_keys.h"
 #include "node/commands/keys/handlers.h"
@@ -318,6 +319,7 @@ void flushdb(Context& c) {
 
 std::optional<Listing> listing_of(const Caller& caller, const CommandSpec& spec, std::span<const std::string_view> args) {
   if (spec.where != Where::kExclusive || !lists_committed_keys(caller)) return std::nullopt;
+  if (spec.fanout == Fanout::kGather) return Listing{first_slot_of_page(caller, args)};
   if (spec.handler == handlers::dbsize || spec.handler == handlers::randomkey) return Listing();
   if (spec.handler == handlers::keys) return Listing{handlers::slot_of_matches(args[1])};
   if (spec.handler == handlers::clusterscan) return Listing{key_slot(args[1])};

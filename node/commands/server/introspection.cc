@@ -314,6 +314,7 @@ void command_list(Context& c) {
   } else if (c.argc() == 5) {
     if (!equals_ignore_case("module", c.arg(3))) return c.syntax_error();
     categories = c.arg(4) == kJsonModule.name ? uint32_t{kCatJson} : 0;
+    if (c.arg(4) == kSeriesModule.name) categories = kCatTimeSeries;
     if (c.arg(4) == kSearchModule.name) categories = kCatSearch;
     if (c.arg(4) == kBloomModule.name) categories = kCatBloom | kCatCuckoo | kCatCountMin | kCatTopK | kCatTDigest;
   }

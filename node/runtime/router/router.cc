@@ -143,7 +143,7 @@ Procedure Router::procedure_of(JobKind job, const CommandSpec& spec) {
     case JobKind::kSearch:
       return [this](Job& search) { return procedures::search_command(search, catalog_, coordinator_); };
     case JobKind::kFanout:
-      if (reads_all_keys(spec) && spec.fanout != commands::Fanout::kScanKeys)
+      if (reads_all_keys(spec) && spec.fanout != commands::Fanout::kScanKeys && spec.fanout != commands::Fanout::kGather)
         return with_state(procedures::list_at_one_moment, coordinator_);
       return procedures::of_fanout(spec.fanout);
     case JobKind::kWriteToAll:

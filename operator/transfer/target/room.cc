@@ -185,9 +185,10 @@ Status check_room(const Room& room, const Need& need) {
                             room.name));
   }
   if (need.sketches && room.has_node_without_sketches) {
-    return fail(fmt::format(
-        "TypeUnknown: there are cuckoo filters or sketches, and {} or its replica is older or is not Guccho",
-        room.name));
+    return fail(
+        fmt::format("TypeUnknown: there are time series, cuckoo filters or sketches, and {} or its replica is older or "
+                    "is not Guccho",
+                    room.name));
   }
   if (need.field_expiry && room.has_replica_without_field_expiry) {
     return fail(

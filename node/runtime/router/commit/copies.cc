@@ -21,7 +21,8 @@ constexpr size_t kUncheckedNameBytes = size_t{256} << 10;
 bool depends_only_on_values(const commands::CommandSpec& spec) {
   return spec.where == commands::Where::kOwner && spec.parent == nullptr && spec.named_databases == nullptr &&
          spec.spanning != commands::Spanning::kSort && !spec.has(commands::kPubsub) && !spec.has(commands::kAdmin) &&
-         !spec.has(commands::kWritesAtRandom) && !spec.has(commands::kSendsKeysAway);
+         !spec.has(commands::kWritesAtRandom) && !spec.has(commands::kSendsKeysAway) &&
+         (!spec.has(commands::kUsesLinkedKeys) || spec.renames());
 }
 
 // As SETEX does, and SET without options.

@@ -35,6 +35,8 @@ Procedure of_fanout(Fanout fanout) {
       return scan;
     case Fanout::kRandomKey:
       return randomkey;
+    case Fanout::kGather:
+      return gather;
     case Fanout::kInfo:
       return info;
     case Fanout::kLastSave:

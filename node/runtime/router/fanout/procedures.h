@@ -36,6 +36,9 @@ std::vector<Call> for_each_shard(const Job& job, const Message& message);
 Steps scan(Job& job);
 Steps keys(Job& job);
 
+// ---- on_gather.cc ----
+Steps gather(Job& job);
+
 // ---- on_nodes.cc ----
 // How long an answer waits for a node that it can do without.
 inline constexpr Millis kNodePatience{1000};

@@ -16,9 +16,10 @@ Steps ask_primaries(Attempt& attempt, Words args, std::string& reply) {
   Job& job = attempt.job;
   reply.clear();
   const commands::CommandSpec& spec = *commands::resolve(args);
+  const auto user = job.is_abandoned() ? nullptr : job.caller().user;
   Job& errand = job.jobs.start(procedures::of_fanout(spec.fanout), nullptr, 0);
   errand.set_command(JobCommand::of(spec, args, Slot()));
-  errand.errand = Job::Errand{.caller = {.resp = attempt.version(), .db = attempt.db()}};
+  errand.errand = Job::Errand{.caller = {.resp = attempt.version(), .db = attempt.db(), .user = user}};
   errand.answer_to = [&job, &reply](std::string_view answer) {
     reply = answer;
     job.jobs.wake(job.id());

@@ -68,6 +68,7 @@ SpanningWay spanning_way_of(const commands::CommandSpec& spec) {
     case Spanning::kScript:
       return spanning::script;
     case Spanning::kNever:
+    case Spanning::kOneSlot:
     case Spanning::kTransaction:
       break;
   }

@@ -53,6 +53,11 @@ inline bool may_span_all_keys(const commands::CommandSpec& spec, const RouteTabl
   return (reads_all_keys(spec) || clears_all_keys(spec)) && !routes.has_other_server;
 }
 
+// Whether a value may use a key of another slot that it names. Such a command then takes all partitions.
+inline bool allows_links_between_slots(const RouteTable& routes) {
+  return routes.is_primary ? routes.serves_all : routes.has_one_primary;
+}
+
 // Collects keys. It keeps views of them.
 class KeySurvey {
  public:
@@ -66,6 +71,7 @@ class KeySurvey {
   // After the commands.
   void add_watched(std::string_view key);
   void add_all_slots(bool may_span = false);
+  void add_all_partitions() { partitions_ = PartitionSet::all(workers_); }
   // It needs a primary even if it has no keys.
   void add_any_slot() { any_slot_ = true; }
 

@@ -284,7 +284,9 @@ struct Way : Check {
     if (c.has_outstanding() && !d.queueing && is_script_without_keys(spec, d.args)) return wait_for_outstanding();
 
     if (c.router && is_closed_to(c, spec)) return Admitted::kPassed;
-    if (spec.search != commands::SearchAction::kNone) {
+    const bool gathers = spec.fanout == commands::Fanout::kGather && !c.router && !c.of_router && !d.queueing &&
+                         !worker_.routes().serves_all && !worker_.routes().is_alone;
+    if (spec.search != commands::SearchAction::kNone || gathers) {
       d.plan.forward = true;
     } else if (c.router) {
       const Forwarder::Way way = uses_.router->choose(c, spec, d.args, target, d.queueing);

@@ -25,6 +25,14 @@ bool may_run_writes(const CommandSpec& spec) {
   return commands::is_script_call(spec) && !spec.has(commands::kReadonly);
 }
 
+// The worker must have the slot's partition. A compaction policy makes links for a new key.
+bool needs_other_partitions(WorkerState& worker, const Connection& c, const CommandSpec& spec, Slot slot) {
+  if (!spec.has(commands::kUsesLinkedKeys)) [[likely]]
+    return false;
+  return (worker.partition_of(slot).databases[c.db].links_slots() || !worker.config().ts_compaction_policy.empty()) &&
+         allows_links_between_slots(worker.routes()) && !worker.held().has(worker.held().all());
+}
+
 }  // namespace
 
 // ---- dispatching ----
@@ -73,7 +81,8 @@ Dispatched Dispatcher::dispatch_plain(Connection& c, std::span<const std::string
     }
   }
   if (way == Forwarder::Way::kHere &&
-      !uses_.partitions.take(PartitionSet::of(known_before.partition), PartitionGate::length_of(spec))) [[unlikely]] {
+      (!uses_.partitions.take(PartitionSet::of(known_before.partition), PartitionGate::length_of(spec)) ||
+       needs_other_partitions(worker_, c, spec, slot))) [[unlikely]] {
     return dispatch_once(c, args, known_before);
   }
   if (c.router) worker_.stats().router_commands.add();
@@ -96,7 +105,7 @@ bool Dispatcher::run_out_of_turn(Connection& c, const CommandSpec& spec, std::sp
     return false;
   }
   uint64_t missing_room = 0;
-  const bool has_run = uses_.admission.is_still_plain(c, spec, slot) &&
+  const bool has_run = uses_.admission.is_still_plain(c, spec, slot) && !needs_other_partitions(worker_, c, spec, slot) &&
                        uses_.executor.execute(spec, args, slot, begin_plain(c, spec), &c, out, &missing_room);
   c.note_published();
   uses_.unit_end.finish();

@@ -5,6 +5,7 @@
 #include "node/commands/log_notes.h"
 #include "node/locks/writes.h"
 #include "node/migration/outflow.h"
+#include "node/runtime/worker/core/target.h"
 #include "node/runtime/worker/execution/execute.h"
 
 namespace guccho::runtime {
@@ -138,6 +139,16 @@ bool Executor::keeps_expired() const {
   const Tentative* own = worker_.running().tentative;
   const bool is_holder = own != nullptr && own->of == Tentative::Of::kLock;
   return !node_.may_drop_keys(worker_.now()) || (node_.locks.primary_lock() != 0 && !is_holder);
+}
+
+bool Executor::can_reach(Slot slot) const {
+  return (applies_log_ || allows_links_between_slots(worker_.routes())) &&
+         worker_.held().has(PartitionSet::of(worker_.partition_index(slot)));
+}
+
+void Executor::send_again(const store::KeyRef& key) {
+  if (migration::Outflow* outflow = worker_.partition_of(key.slot).leaving.outflow())
+    outflow->note_any_change(key.bytes);
 }
 
 void Executor::replacing_databases(Database a, Database b) {

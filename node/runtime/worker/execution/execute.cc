@@ -194,6 +194,7 @@ std::string_view Executor::apply(dataset::Source source, const commands::Command
   caller.from_primary = true;
   caller.may_block = false;
   apply_reply_.clear();
+  applies_log_ = true;
   if (source == dataset::Source::kPrimary) {
     if (node_.exclusive.inside()) worker_.clock().command_start = nanos_now();  // this worker's turn is over
     execute(spec, args, place.slot, caller, nullptr, apply_reply_);
@@ -205,6 +206,7 @@ std::string_view Executor::apply(dataset::Source source, const commands::Command
                               worker_.now(), worker_.config(), caller, nullptr, commands_, *this, false);
     spec.handler(context);
   }
+  applies_log_ = false;
   if (!apply_reply_.view().starts_with('-')) return {};
   return apply_reply_.view().substr(1, apply_reply_.size() - 3);
 }

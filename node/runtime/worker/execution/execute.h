@@ -92,6 +92,8 @@ class Executor final : public commands::EffectSink {
   bool reply_after_frees() override { return worker_.running().awaits_frees = worker_.running().may_await_frees; }
   bool keeps_expired() const override;
   bool undoes_refused_write() const override;
+  bool can_reach(Slot slot) const override;
+  void send_again(const store::KeyRef& key) override;
   void block(const commands::Context& context, const commands::Block& block) override;
   uint64_t publish(const commands::Caller& caller, bool sharded, std::string_view channel,
                    std::string_view message) override;
@@ -114,6 +116,7 @@ class Executor final : public commands::EffectSink {
 
   WorkerState& worker_;
   NodeState& node_ = worker_.node();
+  bool applies_log_ = false;
   const Uses uses_;
   const commands::Host& commands_ = node_.host.commands();
   hotkeys::Tracker& hot_keys_ = node_.hot_keys.tracker(worker_.index());

@@ -16,6 +16,12 @@ bool begins_with_hash_tag(std::string_view word) {
   return end > 1 && end < word.size() && word[end] == '}';
 }
 
+// Most nodes have no links between slots, and there a RENAME must not wait for other partitions.
+bool may_follow_links(WorkerState& worker, const commands::CommandSpec& spec) {
+  return spec.has(commands::kUsesLinkedKeys) && allows_links_between_slots(worker.routes()) &&
+         (!spec.renames() || std::ranges::any_of(worker.node().workers.keyspaces(), &store::Keyspace::links_slots));
+}
+
 }  // namespace
 
 Target Locator::find_import_target(const commands::CommandSpec& spec, std::span<const std::string_view> args) {
@@ -32,9 +38,11 @@ Target Locator::find_target(const commands::Caller& caller, const commands::Comm
                             std::span<const std::string_view> args, std::optional<Slot> first_slot) {
   if (spec.keys.empty()) return {};
   if (caller.importing) return find_import_target(spec, args);
-  if (spec.one_key && first_slot && worker_.routes().served.contains(*first_slot)) return {.slot = first_slot};
+  const bool needs_one_key = spec.one_key && !spec.has(commands::kUsesLinkedKeys);
+  if (needs_one_key && first_slot && worker_.routes().served.contains(*first_slot)) return {.slot = first_slot};
   KeySurvey survey(worker_.routes(), node_.workers.size(), caller);
   survey.add_command(spec, args, key_scratch_);
+  if (may_follow_links(worker_, spec)) survey.add_all_partitions();
   // The router splits it, so nobody would read the error.
   if (caller.router && !caller.in_exec && spec.scope == commands::Scope::kEachKey && survey.spans_primaries()) {
     return {.slot = key_slot(args[1]),
@@ -60,6 +68,7 @@ Target Locator::find_target(const commands::Caller& caller, std::span<const comm
   for (const commands::QueuedCommand& q : queue) {
     const std::vector<std::string_view> args = views_of(q);
     survey.add_command(*q.spec, args, key_scratch_);
+    if (may_follow_links(worker_, *q.spec)) survey.add_all_partitions();
     writes |= (uses_.script_inspector.effective_flags(*q.spec, args) & commands::kWrite) != 0;
     if (!caller.any_keys) continue;
     if (q.spec->scope == Scope::kAllShards || q.spec->scope == Scope::kOnePrimary)
