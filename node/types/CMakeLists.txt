@@ -1,5 +1,5 @@
 # The value types. A new type needs its folder, and its name in this line.
-set(GUCCHO_TYPES string list set zset hash stream json bloom suggestions cuckoo count_min top_k t_digest CACHE INTERNAL "")
+set(GUCCHO_TYPES string list set zset hash stream json series bloom suggestions cuckoo count_min top_k t_digest CACHE INTERNAL "")
 
 # guccho_type_registry(NAME TYPES string ... [DEPS lib ...]): tells the store, RDB and the command table which types exist.
 # A program that uses one of these links one registry.
@@ -28,6 +28,7 @@ find_library(SIMDJSON_LIBRARY simdjson REQUIRED)
 find_library(RE2_LIBRARY re2 REQUIRED)
 target_link_libraries(guccho_values PRIVATE ${SIMDJSON_LIBRARY} ${RE2_LIBRARY})
 guccho_library(guccho_types SOURCES rebuilder.cc ${definitions} ${commands} DEPS guccho_values guccho_commands guccho_resp)
-guccho_group_under(guccho_values set zset hash)  # their file-local names are those of strings and lists
+guccho_group_under(guccho_values set zset hash series)  # their file-local names are those of strings and lists
+guccho_group_under(guccho_types series)
 guccho_compile_apart(hash/hash_value.cc)
 guccho_type_registry(guccho_builtin_types TYPES ${GUCCHO_TYPES})

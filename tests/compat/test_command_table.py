@@ -68,7 +68,7 @@ class CommandTable(Case):
         ours = set(self.commands_of(self.server(GUCCHO)))
         theirs = set(self.commands_of(self.server(REDIS)))
         self.assertEqual(theirs - ours, set(MISSING))
-        of_modules = ("json.", "ft.", "bf.", "cf.", "cms.", "topk.", "tdigest.")
+        of_modules = ("json.", "ft.", "bf.", "cf.", "cms.", "topk.", "tdigest.", "ts.")
         self.assertEqual({name for name in ours - theirs if not name.startswith(of_modules)}, set(NEWER))
 
     def test_every_command_that_both_have(self):
@@ -88,7 +88,7 @@ class CommandTable(Case):
         ours, theirs = self.server(GUCCHO), self.server(REDIS)
         both = set(self.commands_of(ours)) & set(self.commands_of(theirs))
         self.assertEqual(ours.call("ACL", "CAT"), [*theirs.call("ACL", "CAT"), b"json", b"search", b"bloom",
-                                                   b"cuckoo", b"cms", b"topk", b"tdigest"])
+                                                   b"cuckoo", b"cms", b"topk", b"tdigest", b"timeseries"])
         for category in theirs.call("ACL", "CAT"):
             with self.subTest(category=category):
                 listed = [{name.decode() for name in server.call("ACL", "CAT", category)} & both

@@ -66,15 +66,15 @@ class Refusals(ImportCase):
         self.assertEqual(self.follow(source, node, "--replace", "--skip-modules").result()["skippedModuleRecords"], 2)
 
     def test_commands_of_modules_are_left_out_only_on_request(self):
-        source, node = self.server(REDIS, cluster=False, rename_command="HSET TS.MADD", **AT_ONCE), self.server(cluster=False)
+        source, node = self.server(REDIS, cluster=False, rename_command="HSET GRAPH.ADD", **AT_ONCE), self.server(cluster=False)
         program = self.follow(source, node)
         program.wait_following()
-        source.call("TS.MADD", "first", "$", 1)
+        source.call("GRAPH.ADD", "first", "$", 1)
         self.assertIn("--skip-modules", program.error())
         program = self.follow(source, node, "--skip-modules")
         program.wait_following()
         with source.connect() as connection:
-            run_all(connection, [("TS.MADD", "second", "$", 1), ("RENAME", "second", "third"), ("INCR", "n")])
+            run_all(connection, [("GRAPH.ADD", "second", "$", 1), ("RENAME", "second", "third"), ("INCR", "n")])
         Program("takeover", "--to", uri(node)).result()
         self.assertEqual((program.result()["skippedModuleCommands"], node.call("GET", "n")), (1, b"1"))
 

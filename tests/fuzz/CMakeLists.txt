@@ -1,7 +1,7 @@
 # The targets, replayed by every build; with GUCCHO_FUZZ (preset fuzz, clang) the fuzzer itself.
 guccho_library(guccho_fuzz_targets COLD
   SOURCES acl.cc aof.cc backups.cc bus.cc files.cc filters.cc hyperloglog.cc json.cc lua.cc rdb.cc resp.cc search.cc
-          sketches.cc target.cc
+          series.cc sketches.cc target.cc
   DEPS guccho_acl guccho_bus guccho_cluster guccho_config guccho_persistence guccho_rdb guccho_resp guccho_scripting guccho_store
        guccho_search guccho_transfer_backups)
 target_compile_options(guccho_fuzz_targets PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overflow>)  # see guccho_precompile

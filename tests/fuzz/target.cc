@@ -32,6 +32,7 @@ std::span<const Target> targets() {
       {"s3_reply", s3_reply, s3_reply_seeds},
       {"script_head", script_head, script_head_seeds},
       {"search_query", search_query, search_query_seeds},
+      {"series_value", series_value, series_value_seeds},
       {"sketch_chunks", sketch_chunks, sketch_chunks_seeds},
       {"structs", structs, structs_seeds},
       {"suggestions_value", suggestions_value, suggestions_value_seeds},

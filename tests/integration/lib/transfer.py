@@ -18,6 +18,7 @@ ROOM_SECONDS = 20  # for a full node to find room for one reply
 LIBRARY = "#!lua name=kept\nredis.register_function('kept', function() return 7 end)"
 READ: dict[str, tuple[Any, ...]] = {"string": ("GET",), "hash": ("HGETALL",), "list": ("LRANGE", 0, -1), "set": ("SMEMBERS",),
                                     "zset": ("ZRANGE", 0, -1, "WITHSCORES"), "stream": ("XRANGE", "-", "+"),
+                                    "TSDB-TYPE": ("TS.RANGE", "-", "+"),
                                     "ReJSON-RL": ("JSON.GET",), "MBbloom--": ("BF.SCANDUMP", 1),
                                     "MBbloomCF": ("CF.SCANDUMP", 1), "CMSk-TYPE": ("CMS.INFO",),
                                     "TopK-TYPE": ("TOPK.LIST", "WITHCOUNT"), "TDIS-TYPE": ("TDIGEST.QUANTILE", 0, 0.5, 1),

@@ -51,6 +51,8 @@ std::string_view meaning_of(Spanning spanning) {
   switch (spanning) {
     case Spanning::kNever:
       break;
+    case Spanning::kOneSlot:
+      return "Refused: its keys need one slot.";
     case Spanning::kByKey:
       return "Never half done, and never shows half of another command.";
     case Spanning::kSetTogether:
@@ -58,7 +60,7 @@ std::string_view meaning_of(Spanning spanning) {
     case Spanning::kDryRunFirst:
       return "Atomic. Each primary tries its share first.";
     case Spanning::kPop:
-      return "Tries the keys in their order. A blocking pop takes no lock.";
+      return "Tries the keys in their order. A pop from the first key takes no lock.";
     case Spanning::kStreams:
       return "Atomic. A blocked read holds no lock.";
     case Spanning::kElement:

@@ -1,6 +1,6 @@
 """The rows of the table."""
 
-from system.promises import indexes, programs, settings, sketches, values
+from system.promises import indexes, programs, series, settings, sketches, values
 from system.promises.workload import Workload
 
 WORKLOADS: list[type[Workload]] = [
@@ -9,6 +9,7 @@ WORKLOADS: list[type[Workload]] = [
     values.BloomFilters, values.Suggestions,
     sketches.CuckooFilters, sketches.CountMinSketches, sketches.TopKLists, sketches.TDigests,
     programs.Transactions, programs.Scripts, programs.Functions, programs.Renames, programs.Listings,
+    series.TimeSeries,
     programs.SlotMaps, programs.BlockedClients, programs.Subscriptions, programs.Tracking,
     indexes.TextIndexes, indexes.VectorIndexes, indexes.Aliases, indexes.Cursors,
     settings.Directives, settings.Users,

@@ -31,9 +31,10 @@ TEST(Connection, Hello) {
   const Step steps[] = {
       {"HELLO",
        "*14|$6|server|$5|redis|$7|version|$5|7.4.0|$5|proto|:2|$2|id|:3|$4|mode|$7|cluster|$4|role|$6|master|"
-       "$7|modules|*3|*8|$4|name|$6|ReJSON|$3|ver|:80000|$4|path|$0||$4|args|*0|"
+       "$7|modules|*4|*8|$4|name|$6|ReJSON|$3|ver|:80000|$4|path|$0||$4|args|*0|"
        "*8|$4|name|$6|search|$3|ver|:21020|$4|path|$0||$4|args|*0|"
-       "*8|$4|name|$2|bf|$3|ver|:80000|$4|path|$0||$4|args|*0|"},
+       "*8|$4|name|$2|bf|$3|ver|:80000|$4|path|$0||$4|args|*0|"
+       "*8|$4|name|$10|timeseries|$3|ver|:80800|$4|path|$0||$4|args|*0|"},
       {"HELLO 4", "-NOPROTO unsupported protocol version|"},
       {"HELLO x", "-ERR Protocol version is not an integer or out of range|"},
       {"HELLO 2 foo", "-ERR Syntax error in HELLO option 'foo'|"},
@@ -42,9 +43,10 @@ TEST(Connection, Hello) {
       {"HELLO 2 SETNAME \"a b\"", "-ERR Client names cannot contain spaces, newlines or special characters.|"},
       {"HELLO 3 SETNAME me",
        "%7|$6|server|$5|redis|$7|version|$5|7.4.0|$5|proto|:3|$2|id|:3|$4|mode|$7|cluster|$4|role|$6|master|"
-       "$7|modules|*3|%4|$4|name|$6|ReJSON|$3|ver|:80000|$4|path|$0||$4|args|*0|"
+       "$7|modules|*4|%4|$4|name|$6|ReJSON|$3|ver|:80000|$4|path|$0||$4|args|*0|"
        "%4|$4|name|$6|search|$3|ver|:21020|$4|path|$0||$4|args|*0|"
-       "%4|$4|name|$2|bf|$3|ver|:80000|$4|path|$0||$4|args|*0|"},
+       "%4|$4|name|$2|bf|$3|ver|:80000|$4|path|$0||$4|args|*0|"
+       "%4|$4|name|$10|timeseries|$3|ver|:80800|$4|path|$0||$4|args|*0|"},
       {"CLIENT GETNAME", "$2|me|"},
       {"RESET", "+RESET|"},
       {"CLIENT GETNAME", "$-1|"},

@@ -6,6 +6,7 @@
 #include <array>
 
 #include "node/store/value_walk.h"
+#include "node/types/series/rdb_chunks.h"
 
 namespace guccho::commands::testing {
 namespace {
@@ -83,6 +84,12 @@ const std::vector<WriteFamily> kWriteFamilies = {
       "JSON.ARRAPPEND,%k,%p|JSON.ARRINSERT,%k,%p,%n %j |%j", "JSON.ARRPOP %k %p |%i", "JSON.ARRTRIM %k %p %n -1|%c",
       "JSON.NUMINCRBY|JSON.NUMMULTBY|JSON.NUMPOWBY %k $.list..*|$.1[0] %n", "JSON.STRAPPEND %k $.list..*|$.1[2] \"s\"",
       "JSON.TOGGLE %k $.list..*|$.1[1]"}},
+    {"TS.ADD %K %E %i |UNCOMPRESSED,CHUNK_SIZE,48|UNCOMPRESSED,CHUNK_SIZE,64 ||RETENTION,1000 LABELS k %n",
+     {"TS.CREATE %k", "TS.CREATERULE %K %k AGGREGATION avg|twa|min 5", "TS.CREATERULE %K %k AGGREGATION last|var.p 2"},
+     {"TS.ADD %k %e %i ON_DUPLICATE last|sum", "TS.ADD %k %o|* %i|nan", "TS.MADD %k %e %i %k %o %i",
+      "TS.INCRBY|TS.DECRBY %k %i |TIMESTAMP,%o", "TS.DEL %k %e %c|+", "TS.CREATE %k |LABELS,k,%n", "TS.LOADCHUNK %k %x",
+      "TS.ALTER %k RETENTION,0|RETENTION,%c|CHUNK_SIZE,96 |LABELS,k,%n,l,%n", "TS.DELETERULE %k %k",
+      "TS.DELETERULE %k %k", "TS.CREATERULE %k %k AGGREGATION sum|first 3"}},
     {"BF.INSERT %K CAPACITY 1|2|20|30000|300000 ITEMS %E",
      {},
      {"BF.ADD %k %o", "BF.ADD %k %e", "BF.MADD %k %o %o %o %e", "BF.INSERT %k CAPACITY 2 |NONSCALING ITEMS %o %o %o",
@@ -114,6 +121,12 @@ std::vector<std::string_view> cut_at(char separator, std::string_view text) {
   for (size_t begin = 0; begin <= text.size(); begin += parts.back().size() + 1)
     parts.push_back(text.substr(begin, text.find(separator, begin) - begin));
   return parts;
+}
+
+std::string chunk_of_series(series::Time first) {
+  std::string chunk;
+  series::append_rdb_chunk(chunk, std::to_array<series::Sample>({{first, 1}, {first + 5, 2.5}}), true);
+  return chunk;
 }
 
 template <class Choices>
@@ -185,6 +198,8 @@ std::string RandomWrites::value_of(char placeholder) {
       return std::to_string(millis - 10 + rng_.below(200));
     case 's':  // a Unix time in seconds
       return std::to_string(millis / 1000 + rng_.below(3));
+    case 'x':  // a chunk of a time series
+      return chunk_of_series(static_cast<series::Time>(rng_.below(80000)));
     case 'J':  // a JSON object with one member
       return "{\"" + value_of('E') + R"(":[1,true,")" + std::string(250, 'v') + "\"]}";
     case 'j':  // a JSON value

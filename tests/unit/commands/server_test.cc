@@ -171,9 +171,10 @@ TEST(Server, ModulesAreListedAndCannotBeLoaded) {
   Node node;
   const Step steps[] = {
       {"MODULE LIST",
-       "*3|*8|$4|name|$6|ReJSON|$3|ver|:80000|$4|path|$0||$4|args|*0|"
+       "*4|*8|$4|name|$6|ReJSON|$3|ver|:80000|$4|path|$0||$4|args|*0|"
        "*8|$4|name|$6|search|$3|ver|:21020|$4|path|$0||$4|args|*0|"
-       "*8|$4|name|$2|bf|$3|ver|:80000|$4|path|$0||$4|args|*0|"},
+       "*8|$4|name|$2|bf|$3|ver|:80000|$4|path|$0||$4|args|*0|"
+       "*8|$4|name|$10|timeseries|$3|ver|:80800|$4|path|$0||$4|args|*0|"},
       {"MODULE LOAD x",
        "-ERR MODULE command not allowed. This server has no modules, whatever enable-module-command says.|"},
   };

@@ -13,6 +13,8 @@
 #include "node/types/definition.h"
 #include "node/types/hash/hash_value.h"
 #include "node/types/list/list_value.h"
+#include "node/types/series/codec.h"
+#include "node/types/series/series.h"
 #include "node/types/set/set_value.h"
 #include "node/types/stream/stream_value.h"
 #include "node/types/string/string_value.h"
@@ -70,6 +72,8 @@ uint64_t checksum(const Entry& entry) {
         add(field, hash_bytes(value) + static_cast<uint64_t>(expiry));
       });
       return sum;
+    case store::Type::kSeries:  // its digest leaves the rules out
+      return digest_of_dump(entry) + hash_bytes(series::make_payload("", series::series_of(entry).head(), {}));
     case store::Type::kBloom:
     case store::Type::kSuggestions:
     case store::Type::kCuckoo:
@@ -474,6 +478,7 @@ TEST(Undo, TheCostDoesNotFollowTheSizeOfTheValue) {
   expect_cheap("SADD a {}", {"SADD a x", "SREM a 500", "SPOP a 2"});
   expect_cheap("ZADD a 0 {}", {"ZADD a 1 x", "ZINCRBY a 1 500", "ZPOPMIN a", "ZREMRANGEBYLEX a [50000 [50001"});
   expect_cheap("HSET a {} v", {"HSET a 500 x", "HDEL a 500", "HEXPIRE a 100 FIELDS 1 500"});
+  expect_cheap("TS.ADD a {} 1", {"TS.ADD a 100001 1", "TS.ADD a 500 1 ON_DUPLICATE sum", "TS.DEL a 500 700"});
   expect_cheap("XADD a {} f v",
                {"XADD a * f v", "XDEL a 500", "XTRIM a MINID 3", "XACK a g 500", "XCLAIM a g d 0 500",
                 "XREADGROUP GROUP g c COUNT 1 STREAMS a >", "XGROUP SETID a g 0"},

@@ -110,6 +110,7 @@ TEST(Info, ChoiceOfSections) {
             "module:name=ReJSON,ver=80000,api=1,filters=0,usedby=[],using=[],options=[]\r\n"
             "module:name=search,ver=21020,api=1,filters=0,usedby=[],using=[],options=[]\r\n"
             "module:name=bf,ver=80000,api=1,filters=0,usedby=[],using=[],options=[]\r\n"
+            "module:name=timeseries,ver=80800,api=1,filters=0,usedby=[],using=[],options=[]\r\n"
             "\r\n# Cluster\r\ncluster_enabled:1\r\n");
 }
 

@@ -118,6 +118,15 @@ ROWS: dict[str, list[str]] = {
         "JSON.ARRINSERT $key $.items $index $number", "JSON.ARRPOP $key $.items", "JSON.ARRTRIM $key $.items 1 -2",
         "JSON.DEBUG MEMORY $key",
     ],
+    "series": [
+        "TS.ADD $key $later $gauge", "TS.ADD $key $time $gauge", "TS.MADD $key $later $gauge $key2 $later $gauge",
+        "TS.INCRBY $key 3 TIMESTAMP $later", "TS.DECRBY $key 3 TIMESTAMP $later", "TS.DEL $key $time $time", "TS.GET $key",
+        "TS.INFO $key", "TS.RANGE $key $time + COUNT 20", "TS.RANGE $key - + AGGREGATION avg 600000",
+        "TS.REVRANGE $key - + COUNT 20", "TS.CREATE $new LABELS name $name", "TS.ALTER $key RETENTION 0",
+        "TS.CREATE $new ; TS.CREATERULE $key $new AGGREGATION max 60000 ; TS.DELETERULE $key $new",
+        "TS.QUERYINDEX name=$name", "TS.MGET FILTER name=$name", "TS.MREVRANGE - + COUNT 5 FILTER name=$name",
+        "TS.MRANGE - + AGGREGATION max 600000 FILTER name=$name GROUPBY name REDUCE sum",
+    ],
     "bloom": [
         "BF.ADD $key $fresh", "BF.MADD $key 3x[$fresh]", "BF.INSERT $key ITEMS $fresh", "BF.EXISTS $key $member",
         "BF.MEXISTS $key 10x[$any_member]", "BF.CARD $key", "BF.INFO $key", "BF.SCANDUMP $key 1",
@@ -151,6 +160,7 @@ SETUP = {"string": [["SCRIPT", "LOAD", READER], ["FUNCTION", "LOAD", "REPLACE", 
 # The commands on data that have no row, by the reason.
 WITHOUT_ROW = {
     "they are for debugging": ["BF.DEBUG", "CF.DEBUG", "PFDEBUG"],
+    "only slot moves and restores send it": ["TS.LOADCHUNK"],
     "they need another eviction policy, or run the handler of another row": ["OBJECT FREQ", "RESTORE-ASKING"],
     "it takes the chunks of BF.SCANDUMP in turn": ["BF.LOADCHUNK"],
     "they take the chunks of a sketch in turn": ["CF.LOADCHUNK", "CMS.LOADCHUNK", "TOPK.LOADCHUNK"],

@@ -32,7 +32,7 @@ def _arguments_first(a, b):
 
 
 def _built_in_modules(a, b):
-    return a == b"*0\r\n" and b.startswith(b"*3\r\n") and b"ReJSON" in b and b"search" in b
+    return a == b"*0\r\n" and b.startswith(b"*4\r\n") and b"ReJSON" in b and b"search" in b
 
 
 DELIBERATE = [
