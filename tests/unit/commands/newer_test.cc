@@ -22,6 +22,29 @@ TEST(Newer, WhatValkeyReadsOtherwiseIsReplicatedInOtherWords) {
   });
 }
 
+TEST(Newer, Increx) {
+  Node node;
+  run_steps(node, std::vector<Step>{
+      {"INCREX k BYINT 5 UBOUND 3 EX 1", "*2|:0|:0|", "", ""},
+      {"INCREX k", "*2|:1|:1|", "SET k 1 KEEPTTL", "incrby k"},
+      {"INCREX k BYINT 5 UBOUND 3 SATURATE EX 1 ENX", "*2|:3|:2|", "SET k 3 PXAT 1700000001000", "incrby k; expire k"},
+      {"INCREX k BYINT 0 PXAT 1 ENX", "*2|:3|:0|", "SET k 3 KEEPTTL", "incrby k"},
+      {"INCREX k LBOUND 10 SATURATE PERSIST", "*2|:10|:7|", "SET k 10", "incrby k; persist k"},
+      {"INCREX k BYINT 9223372036854775807", "*2|:10|:0|", "", ""},
+      {"INCREX k BYINT 9223372036854775807 SATURATE", "*2|:9223372036854775807|:9223372036854775797|"},
+      {"INCREX k UBOUND -5 SATURATE", "-ERR applied increment would overflow|", "", ""},
+      {"INCREX k BYINT -7 EXAT 1", "*2|:9223372036854775800|:-7|", "DEL k", "del k"},
+      {"INCREX k BYFLOAT 10 UBOUND 2.25 SATURATE", "*2|$4|2.25|$4|2.25|", "SET k 2.25 KEEPTTL", "incrbyfloat k"},
+      {"INCREX k", "-ERR value is not an integer or out of range|"},
+      {"INCREX k BYFLOAT inf", "-ERR BYFLOAT increment cannot be Infinity|"},
+      {"INCREX k BYFLOAT 1 UBOUND x", "-ERR UBOUND is not a valid float|"},
+      {"INCREX k LBOUND 2 UBOUND 1", "-ERR LBOUND can't be greater than UBOUND|"},
+      {"INCREX k ENX", "-ERR ENX flag requires an expiration|"},
+      {"INCREX k EX 1 PERSIST", "-ERR syntax error|"},
+      {"INCREX k BYINT 1 BYFLOAT 1", "-ERR syntax error|"},
+  });
+}
+
 TEST(Newer, SetIfeq) {
   Node node;
   run_steps(node, std::vector<Step>{

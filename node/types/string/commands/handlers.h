@@ -32,6 +32,7 @@ void getset(Context& c);
 void incr(Context& c);
 void incrby(Context& c);
 void incrbyfloat(Context& c);
+void increx(Context& c);
 void lcs(Context& c);
 void mget(Context& c);
 void mset(Context& c);

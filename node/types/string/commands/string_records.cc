@@ -224,6 +224,22 @@ constexpr CommandSpec kStringRecords[] = {
         .arguments = "key/key#0 increment/double",
     },
     {
+        .name = "increx",
+        .handler = handlers::increx,
+        .arity = -2,
+        .flags = kWrite | kDenyOom | kFast,
+        .categories = kCatString,
+        .keys = kModifyKey,
+        .since = "8.8.0",
+        .group = "string",
+        .summary = "Adds to the number in a string within bounds, and can set its expiry. Returns the number and the change.",
+        .complexity = "O(1)",
+        .arguments = "key/key#0 increment/oneof?{float/double=BYFLOAT integer/integer=BYINT} saturate/pure-token=SATURATE? "
+                     "lowerbound/string=LBOUND? upperbound/string=UBOUND? expiration/oneof?{seconds/integer=EX "
+                     "milliseconds/integer=PX unix-time-seconds/unix-time=EXAT unix-time-milliseconds/unix-time=PXAT "
+                     "persist/pure-token=PERSIST} enx/pure-token=ENX?",
+    },
+    {
         .name = "lcs",
         .handler = handlers::lcs,
         .arity = -3,

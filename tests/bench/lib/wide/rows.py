@@ -38,7 +38,8 @@ ROWS: dict[str, list[str]] = {
         f"EVALSHA_RO {READER_SHA} 1 $key", "FCALL read 1 $key", "FCALL_RO read 1 $key",
     ],
     "prose": ["LCS $key $key2"],
-    "counter": ["INCR $key", "DECR $key", "INCRBY $key $number", "DECRBY $key $number", "INCRBYFLOAT $key 1.37"],
+    "counter": ["INCR $key", "DECR $key", "INCRBY $key $number", "DECRBY $key $number", "INCRBYFLOAT $key 1.37",
+                "INCREX $key BYINT 3 LBOUND 0 EX $seconds"],
     "expiring": [
         "EXPIRE $key $seconds", "PEXPIRE $key $seconds", "EXPIREAT $key $date", "PEXPIREAT $key $date_ms", "PERSIST $key",
         "TTL $key", "PTTL $key", "EXPIRETIME $key", "PEXPIRETIME $key",
