@@ -45,6 +45,17 @@ TEST(Newer, Increx) {
   });
 }
 
+TEST(Newer, AggregateCount) {
+  Node node;
+  run_steps(node, std::vector<Step>{
+      {"ZADD {z}a 5 x 6 y", ":2|"},
+      {"SADD {z}b y z", ":2|"},
+      {"ZUNION 2 {z}a {z}b WEIGHTS 2 0.5 AGGREGATE COUNT WITHSCORES", "*6|$1|z|$3|0.5|$1|x|$1|2|$1|y|$3|2.5|"},
+      {"ZINTERSTORE {z}c 2 {z}a {z}b AGGREGATE count", ":1|"},
+      {"ZSCORE {z}c y", "$1|2|"},
+  });
+}
+
 TEST(Newer, SetIfeq) {
   Node node;
   run_steps(node, std::vector<Step>{

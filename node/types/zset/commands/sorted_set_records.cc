@@ -169,7 +169,7 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .complexity = "O(N*K + M log M) for K sets, the smallest with N members, and a result of M",
         .arguments =
             "numkeys/integer key/key#0* weight/integer=WEIGHTS?* aggregate/oneof=AGGREGATE?{sum/pure-token=SUM "
-            "min/pure-token=MIN max/pure-token=MAX} withscores/pure-token=WITHSCORES?",
+            "min/pure-token=MIN max/pure-token=MAX count/pure-token=COUNT} withscores/pure-token=WITHSCORES?",
     },
     {
         .name = "zintercard",
@@ -199,7 +199,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
                    "combined.",
         .complexity = "O(N*K + M log M) for K sets, the smallest with N members, and a result of M",
         .arguments = "destination/key#0 numkeys/integer key/key#1* weight/integer=WEIGHTS?* "
-                     "aggregate/oneof=AGGREGATE?{sum/pure-token=SUM min/pure-token=MIN max/pure-token=MAX}",
+                     "aggregate/oneof=AGGREGATE?{sum/pure-token=SUM min/pure-token=MIN max/pure-token=MAX "
+                     "count/pure-token=COUNT}",
     },
     {
         .name = "zlexcount",
@@ -527,7 +528,7 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .complexity = "O(N + M log M) for N members in all sets together, and a result of M",
         .arguments =
             "numkeys/integer key/key#0* weight/integer=WEIGHTS?* aggregate/oneof=AGGREGATE?{sum/pure-token=SUM "
-            "min/pure-token=MIN max/pure-token=MAX} withscores/pure-token=WITHSCORES?",
+            "min/pure-token=MIN max/pure-token=MAX count/pure-token=COUNT} withscores/pure-token=WITHSCORES?",
     },
     {
         .name = "zunionstore",
@@ -543,7 +544,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
                    "combined.",
         .complexity = "O(N + M log M) for N members in all sets together, and a result of M",
         .arguments = "destination/key#0 numkeys/integer key/key#1* weight/integer=WEIGHTS?* "
-                     "aggregate/oneof=AGGREGATE?{sum/pure-token=SUM min/pure-token=MIN max/pure-token=MAX}",
+                     "aggregate/oneof=AGGREGATE?{sum/pure-token=SUM min/pure-token=MIN max/pure-token=MAX "
+                     "count/pure-token=COUNT}",
     },
 };
 static_assert(well_formed(kSortedSetRecords));

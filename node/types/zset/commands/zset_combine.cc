@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "node/commands/numbers.h"
+#include "node/commands/replicated.h"
 #include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/store/distinct_names.h"
@@ -23,7 +24,7 @@ using store::KeyRef;
 using store::ScoredMember;
 
 enum class Algebra : uint8_t { kUnion, kIntersection, kDifference };
-enum class Aggregate : uint8_t { kSum, kMin, kMax };
+enum class Aggregate : uint8_t { kSum, kMin, kMax, kCount };
 
 // For RoomMeter, which sees the memory that is taken already: the bytes by which one member makes the tables and lists
 // grow in a leap, and enough for a text so that the meter asks in time.
@@ -88,8 +89,13 @@ double combined(double a, double b, Aggregate aggregate) {
   return std::isnan(a + b) ? 0 : a + b;
 }
 
-double weighted(const Input& input, double score) {
-  const double product = input.weight * score;
+// COUNT adds up the weights of the inputs that have a member.
+double counted(double score, Aggregate aggregate) {
+  return aggregate == Aggregate::kCount ? 1 : score;
+}
+
+double weighted(const Input& input, double score, Aggregate aggregate) {
+  const double product = input.weight * counted(score, aggregate);
   return std::isnan(product) ? 0 : product;
 }
 
@@ -144,6 +150,8 @@ bool parse_aggregate(std::string_view word, Aggregate& aggregate) {
     aggregate = Aggregate::kMin;
   } else if (equals_ignore_case("max", word)) {
     aggregate = Aggregate::kMax;
+  } else if (equals_ignore_case("count", word)) {
+    aggregate = Aggregate::kCount;
   } else {
     return false;
   }
@@ -197,7 +205,7 @@ void unite(const CombineRequest& request, RoomMeter& room, Found& found) {
   found.reserve(least);
   for (const Input& input : request.inputs) {
     input.for_each(room, [&](std::string_view member, double raw) {
-      const double score = weighted(input, raw);
+      const double score = weighted(input, raw, request.aggregate);
       const size_t index = names.index_of(member, [&found](size_t i) { return found[i].member; });
       if (index < found.size()) {
         found[index].score = combined(found[index].score, score, request.aggregate);
@@ -215,11 +223,11 @@ void intersect(const CombineRequest& request, RoomMeter& room, const std::functi
   const std::span<const Input> inputs = request.inputs;
   if (inputs[0].size() == 0) return;
   inputs[0].for_each(room, [&](std::string_view member, double raw) {
-    double score = weighted(inputs[0], raw);
+    double score = weighted(inputs[0], raw, request.aggregate);
     for (const Input& other : inputs.subspan(1)) {
       const auto others = other.score(member);
       if (!others) return true;
-      score = combined(score, *others * other.weight, request.aggregate);
+      score = combined(score, counted(*others, request.aggregate) * other.weight, request.aggregate);
     }
     return visit(member, score);
   });
@@ -280,6 +288,8 @@ void combine(Context& c, CombineRequest&& request) {
   if (!std::ranges::is_sorted(found, std::less())) std::ranges::stable_sort(found, std::less());
   request.store ? store_members(c, c.key(1), found, stored_event(request.operation))
                 : reply_members(c, found, request.with_scores);
+  // Older replicas lack that word.
+  if (request.store && request.aggregate == Aggregate::kCount) replicate_stored(c, c.key(1));
 }
 
 }  // namespace

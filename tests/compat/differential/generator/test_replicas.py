@@ -26,7 +26,7 @@ NEWER = ["SET {n}s? ? IFEQ ?", "SET {n}s? ? IFEQ ? GET KEEPTTL", "SET {n}s? ? IF
          "GEOADD {n}g ? ? p?", "GEOSEARCHSTORE {n}found {n}g BYPOLYGON 3 -1 -1 4 -1 ? 4", "CLUSTER FLUSHSLOT 118?",
          "XADD {n}x ACKED MAXLEN 1? 1-* f v", "XADD {n}x KEEPREF MAXLEN ~ 2? 1-* f v", "XTRIM {n}x MAXLEN ? DELREF",
          "XDELEX {n}x DELREF IDS 2 1-? 1-?", "XACKDEL {n}x g ACKED IDS 1 1-?",
-         "INCREX {n}s? BYINT ? UBOUND 5 SATURATE PERSIST",
+         "INCREX {n}s? BYINT ? UBOUND 5 SATURATE PERSIST", "ZUNIONSTORE {n}z 2 {n}set? {n}set? AGGREGATE COUNT",
          "SET {n}s? ?", "HSET {n}h? ? ? ? ?", "SADD {n}set? ? ?"]
 
 
