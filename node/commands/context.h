@@ -64,6 +64,9 @@ class EffectSink {
   virtual void use_database(Database db) = 0;
   // Appends one request to the replication log, in the order of the calls.
   virtual void replicate(std::span<const std::string_view> args) = 0;
+  // See Context::replicate_together().
+  virtual void begin_log_unit() {}
+  virtual void end_log_unit() {}
   // A key was changed: breaks WATCHes on it, publishes the keyspace event (class bit of notify-keyspace-events, name).
   virtual void key_changed(Slot slot, std::string_view key, uint32_t event_class, std::string_view event) = 0;
   // A key that did not exist was read (keyspace event 'm').
@@ -155,6 +158,13 @@ class Context {
   // Replicates this instead of what was sent; several calls replicate several requests in order.
   void replicate_as(std::initializer_list<std::string_view> request);
   void replicate_as(std::span<const std::string_view> request);
+  // The requests that `replicate` gives to replicate_as() are one transaction in the log.
+  template <class Replicate>
+  void replicate_together(const Replicate& replicate) {
+    effects.begin_log_unit();
+    replicate();
+    effects.end_log_unit();
+  }
   void replicate_nothing() { rewritten_ = true; }
 
   // Blocking commands, when they found nothing and may_block(): the client waits. When one of the keys has been changed

@@ -14,9 +14,10 @@ inline bool always(std::span<const std::string_view>) {
 }
 
 // For CommandSpec::named_databases.
-template <size_t kFirst>
+template <size_t kFirst, size_t kCount = std::dynamic_extent>
 std::vector<std::string_view> arguments_from(std::span<const std::string_view> args) {
-  return {args.begin() + kFirst, args.end()};
+  const auto named = args.subspan(kFirst, kCount);
+  return {named.begin(), named.end()};
 }
 
 constexpr bool is_command_name(std::string_view name) {

@@ -11,6 +11,7 @@ CHANGED = {
                     {"flags": "7.2 lets scripts call it"}),
     "cluster|replicate": {"arity": "NO ONE came with Valkey 9.0"},
     **dict.fromkeys(["command|getkeys", "command|getkeysandflags"], {"arity": "later versions take a command alone"}),
+    "move": {"arity": "REPLACE came later"},
     "zrank": {"arity": "WITHSCORE came with 7.2"},
     "zrevrank": {"arity": "WITHSCORE came with 7.2"},
 }

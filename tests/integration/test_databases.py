@@ -44,6 +44,15 @@ class Databases(RouterCase):
         for port in (port for server in cluster.servers for port in (server.port, server.router_port)):
             self.assertEqual(held_at(port), WRITTEN | {0: WRITTEN[2], 2: WRITTEN[0]})
 
+    def test_move_replaces_a_key_in_words_that_redis_server_knows(self):
+        server = self.server(cluster=False, appendonly="yes")
+        write(server.port, [("SET", "a", "new"), ("SELECT", 1), ("RPUSH", "a", "old")])
+        self.assertEqual([server.call("MOVE", "a", 1, *option) for option in ([], ["REPLACE"], ["REPLACE"])], [0, 1, 0])
+        self.assertEqual(held_at(server.port), {1: {b"a": b"new"}})
+        server.terminate()
+        self.assertEqual(held_at(self.server(REDIS, cluster=False, directory=server.directory, appendonly="yes").port),
+                         {1: {b"a": b"new"}})
+
     def test_files_keep_them_and_redis_server_reads_those(self):
         for files in ({"appendonly": "yes"}, {"save": "3600 1"}):
             server = self.server(cluster=False, io_threads=2, **files)

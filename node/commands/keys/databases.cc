@@ -92,6 +92,8 @@ void handlers::select(Context& c) {
 
 void handlers::move(Context& c) {
   if (has_no_databases(c)) return c.reply.error("ERR MOVE is not allowed in cluster mode");
+  const bool replaces = c.argc() == 4 && equals_ignore_case("replace", c.arg(3));
+  if (c.argc() > 3 && !replaces) return c.syntax_error();
   const auto number = read_int32(c, c.arg(2));
   const auto db = number ? usable_database(c, *number) : std::nullopt;
   if (!db) return;
@@ -103,7 +105,7 @@ void handlers::move(Context& c) {
   store::Keyspace& source = c.data(key);
   const size_t bytes = source.memory_usage(*entry);
   c.use_database(*db);
-  const bool moves = c.find_for_write(key) == nullptr;
+  const bool moves = c.find_for_write(key) == nullptr || replaces;
   if (moves && !check_room(c, bytes)) return c.use_database(c.caller.db);  // it moves by a copy
   if (moves) {
     c.data(key).move_from(source, key, key);
@@ -112,6 +114,14 @@ void handlers::move(Context& c) {
     c.changed(key.bytes, config::kNotifyGeneric, "move_from");
     c.use_database(*db);
     c.changed(key.bytes, config::kNotifyGeneric, "move_to");
+  }
+  // Older replicas lack that word.
+  if (replaces) {
+    c.replicate_together([&] {
+      c.replicate_as({"DEL", key.bytes});
+      c.use_database(c.caller.db);
+      c.replicate_as(c.args.first(3));
+    });
   }
   c.use_database(c.caller.db);
   c.reply.integer(moves ? 1 : 0);

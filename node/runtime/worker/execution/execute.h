@@ -86,6 +86,8 @@ class Executor final : public commands::EffectSink {
   void use_database(Database db) override { worker_.running().db = db; }
   void replacing_databases(Database a, Database b) override;
   void replicate(std::span<const std::string_view> args) override;
+  void begin_log_unit() override { worker_.log_batch().begin_unit(LogBatch::Wrap::kIfSeveral); }
+  void end_log_unit() override { worker_.log_batch().end_unit(); }
   void key_changed(Slot slot, std::string_view key, uint32_t event_class, std::string_view event) override;
   void key_missed(Slot slot, std::string_view key) override;
   void removing_all_keys() override;
