@@ -40,6 +40,7 @@ enum class Spanning : uint8_t {
   kPop,
   kStreams,
   kElement,
+  kElements,  // see ElementsMove
   kMember,
   kValue,
   kSort,

@@ -98,6 +98,14 @@ class Transactions(SpanCase):
         self.assertEqual([self.client.call("TTL", key) > 90 for key in (A, B)], [True, True])
         self.assertRegex(str(self.client.ask(*setting, "EX", 0)), "invalid expire time")
 
+    def test_lmovem_which_redis_7_lacks(self):
+        self.client.call("RPUSH", A, 1, 2, 3)
+        self.client.call("SET", C, "text")
+        move = ("LMOVEM", A, B, "RIGHT", "RIGHT")
+        self.assertRegex(str(self.client.ask("LMOVEM", A, C, "LEFT", "LEFT")), "^WRONGTYPE")
+        self.assertEqual(self.client.pipeline([(*move, "EXACTLY", 4, "OBO"), (*move, "COUNT", 2, "BULK"), move, move,
+                                               ("LRANGE", B, 0, -1)]), [None, [b"2", b"3"], [b"1"], [], [b"2", b"3", b"1"]])
+
     @slow
     def test_many_commands_and_a_big_value(self):
         self.client = self.raw(self.third, timeout=120)

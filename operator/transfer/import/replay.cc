@@ -134,6 +134,14 @@ Result<Replay::Outcome> Replay::apply_without_keys(const commands::CommandSpec& 
 
 void Replay::apply_over_shards(const commands::CommandSpec& spec, Arguments command) {
   if (batch_ != nullptr) batch_->leave_transactions();
+  if (spec.spanning == commands::Spanning::kElements) {
+    const commands::ElementsMove move(command);
+    const std::string reply = feed_.call(key_slot(command[1]), db_, move.take());
+    std::vector<std::string_view> taken;
+    for (resp::Elements elements(reply); elements.left() != 0;) taken.push_back(resp::text_of(elements.next()));
+    if (!taken.empty()) feed_.add(key_slot(command[2]), db_, move.put(taken));
+    return;
+  }
   if (spec.split_move == nullptr) return run_beside_copies(command, effect_of(spec));
   const commands::ElementMove move = spec.split_move(command);
   const Slot source = key_slot(command[1]);

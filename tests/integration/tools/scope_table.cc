@@ -65,6 +65,8 @@ std::string_view meaning_of(Spanning spanning) {
       return "Atomic. A blocked read holds no lock.";
     case Spanning::kElement:
       return "Atomic. Pushes first, then pops.";
+    case Spanning::kElements:
+      return "Atomic. Pops first, then pushes.";
     case Spanning::kMember:
       return "Atomic. Adds first, then removes.";
     case Spanning::kValue:

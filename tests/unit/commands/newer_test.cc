@@ -56,6 +56,24 @@ TEST(Newer, AggregateCount) {
   });
 }
 
+TEST(Newer, Lmovem) {
+  Node node;
+  run_steps(node, std::vector<Step>{
+      {"LMOVEM {l}a {l}b LEFT LEFT", "*0|", "", ""},
+      {"RPUSH {l}a 1 2 3 4 5", ":5|"},
+      {"LMOVEM {l}a {l}b LEFT LEFT EXACTLY 6 BULK", "$-1|", "", ""},
+      {"LMOVEM {l}a {l}b LEFT LEFT COUNT 2 OBO", "*2|$1|2|$1|1|", "LPOP {l}a 2; LPUSH {l}b 1 2", "lpush {l}b; lpop {l}a"},
+      {"LMOVEM {l}a {l}b RIGHT RIGHT COUNT 9 BULK", "*3|$1|3|$1|4|$1|5|", "RPOP {l}a 9; RPUSH {l}b 3 4 5",
+       "rpush {l}b; rpop {l}a; del {l}a"},
+      {"PEXPIRE {l}b 1000", ":1|"},
+      {"LMOVEM {l}b {l}b LEFT LEFT EXACTLY 5 OBO", "*5|$1|5|$1|4|$1|3|$1|1|$1|2|",
+       "LPOP {l}b 5; LPUSH {l}b 2 1 3 4 5; PEXPIREAT {l}b 1700000001000", "lpush {l}b; lpop {l}b"},
+      {"PTTL {l}b", ":1000|"},
+      {"LMOVEM {l}b {l}a LEFT LEFT COUNT 0 OBO", "-ERR count should be greater than 0|"},
+      {"LMOVEM {l}b {l}a LEFT LEFT COUNT 1", "-ERR syntax error|"},
+  });
+}
+
 TEST(Newer, SetIfeq) {
   Node node;
   run_steps(node, std::vector<Step>{

@@ -55,6 +55,8 @@ SpanningWay spanning_way_of(const commands::CommandSpec& spec) {
       return spanning::read_streams;
     case Spanning::kElement:
       return spanning::move_element;
+    case Spanning::kElements:
+      return spanning::move_elements;
     case Spanning::kMember:
       return spanning::move_member;
     case Spanning::kValue:

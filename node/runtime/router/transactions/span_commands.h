@@ -47,8 +47,9 @@ Steps dry_run_first(Attempt& attempt, const SpanCommand& c);
 Steps pop_first(Attempt& attempt, const SpanCommand& c);
 Steps read_streams(Attempt& attempt, const SpanCommand& c);
 
-// ---- span_values.cc: elements or values travel. A destination is written before its source is changed ----
+// ---- span_values.cc: elements or values travel. ----
 Steps move_element(Attempt& attempt, const SpanCommand& c);
+Steps move_elements(Attempt& attempt, const SpanCommand& c);
 Steps move_member(Attempt& attempt, const SpanCommand& c);
 Steps move_value(Attempt& attempt, const SpanCommand& c);
 Steps sort_and_store(Attempt& attempt, const SpanCommand& c);

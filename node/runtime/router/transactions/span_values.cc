@@ -51,6 +51,32 @@ Steps move_element(Attempt& attempt, const SpanCommand& c) {
   if (!has_failed(attempt, c, pushed)) attempt.add(c.slot(0), move.take, &c.reply);
 }
 
+// It runs only under locks, so a failed push undoes the pop.
+Steps move_elements(Attempt& attempt, const SpanCommand& c) {
+  c.reply = Scratch(attempt.job, attempt.caller).run(c.args);
+  if (is_error_reply(c.reply)) co_return;
+  const commands::ElementsMove move(c.args);
+  std::string source;
+  std::string target;
+  attempt.add({"LLEN", c.key(0)}, &source);
+  attempt.add({"LLEN", c.key(1)}, &target);
+  co_await attempt.flush();
+  if (has_failed(attempt, c, source) || move.count_of(resp::integer_of(source)) == 0 || has_failed(attempt, c, target))
+    co_return;
+  attempt.add(c.slot(0), move.take(), &source);
+  co_await attempt.flush();
+  if (has_failed(attempt, c, source)) co_return;
+  std::vector<std::string_view> taken;
+  for (resp::Elements elements(source); elements.left() != 0;) taken.push_back(resp::text_of(elements.next()));
+  attempt.add(c.slot(1), move.put(taken), &target);
+  co_await attempt.flush();
+  if (is_error_reply(target)) co_return attempt.give_up(Attempt::Cause::kLimit, resp::text_of(target));
+  resp::Buffer reply;
+  resp::ReplyWriter writer(reply, attempt.version());
+  move.write_reply(writer, taken);
+  c.reply = reply.view();
+}
+
 Steps move_member(Attempt& attempt, const SpanCommand& c) {
   const commands::ElementMove move = c.spec.split_move(c.args);
   std::string source;

@@ -22,6 +22,7 @@ void lindex(Context& c);
 void linsert(Context& c);
 void llen(Context& c);
 void lmove(Context& c);
+void lmovem(Context& c);
 void lmpop(Context& c);
 void lpop(Context& c);
 void lpos(Context& c);

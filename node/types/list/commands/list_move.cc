@@ -1,6 +1,8 @@
-// Moving an element from the end of one list to the end of another: LMOVE, RPOPLPUSH, and their blocking forms.
+// Moving elements from the end of one list to the end of another: LMOVE, RPOPLPUSH, their blocking forms, and LMOVEM.
 #include <string>
 
+#include "node/commands/element_move.h"
+#include "node/commands/room.h"
 #include "node/commands/times.h"
 #include "node/types/list/commands/handlers.h"
 #include "node/types/list/commands/list_ends.h"
@@ -68,7 +70,71 @@ bool move_or_wait(Context& c, ListEnd from, ListEnd to, std::string_view timeout
   return false;
 }
 
+// False after an error reply.
+bool has_valid_count(Context& c) {
+  if (c.argc() == 5) return true;
+  const auto is = [&c](size_t at, std::string_view word) { return equals_ignore_case(word, c.arg(at)); };
+  const bool has_words = c.argc() == 8 && (is(5, "count") || is(5, "exactly")) && (is(7, "obo") || is(7, "bulk"));
+  if (has_words && parse_integer(c.arg(6)).value_or(0) > 0) return true;
+  has_words ? c.reply.error("ERR count should be greater than 0") : c.syntax_error();
+  return false;
+}
+
+std::vector<std::string> copy_from_end(const ListView& list, ListEnd end, size_t count) {
+  std::vector<std::string> texts;
+  texts.reserve(count);
+  store::IntText scratch;
+  store::ListCursor at = list.at(end == ListEnd::kHead ? 0 : list.size() - 1);
+  for (; texts.size() < count; end == ListEnd::kHead ? at.next() : at.previous()) texts.emplace_back(at.element().text(scratch));
+  return texts;
+}
+
 }  // namespace
+
+// The log gets a pop and a push, which every replica knows.
+void lmovem(Context& c) {
+  const auto from = read_end(c, c.arg(3));
+  const auto to = from ? read_end(c, c.arg(4)) : std::nullopt;
+  if (!from || !to || !has_valid_count(c)) return;
+  const ElementsMove move(c.args);
+  const KeyRef source_key = c.key(1);
+  const KeyRef target_key = c.key(2);
+  Entry* source = c.find_for_write(source_key);
+  if (!is_list_or_missing(c, source)) return;
+  const size_t size = source != nullptr ? ListView(*source).size() : 0;
+  const auto count = static_cast<size_t>(move.count_of(static_cast<int64_t>(size)));
+  if (count == 0) return move.write_reply(c.reply, {});
+  Entry* target = c.find_for_write(target_key);
+  constexpr uint64_t kCopies = kReplyCopies + 3;  // also here, in the destination and in the log
+  if (!is_list_or_missing(c, target) || !check_room_to_pop(c, source_key, *source, count, size, kCopies)) return;
+
+  const std::vector<std::string> texts = copy_from_end(ListView(*source), *from, count);
+  const std::vector<std::string_view> taken(texts.begin(), texts.end());
+  const std::vector<std::string_view> push = move.put(taken);
+  move.write_reply(c.reply, taken);
+  const bool is_one_list = source_key.bytes == target_key.bytes;
+  const bool empties_source = count == size && !is_one_list;
+  ListValue list(c.data(target_key), target_key, target);
+  if (is_one_list) list.pop(*from, count);
+  list.push(*to, std::span(push).subspan(2));
+  if (empties_source) {
+    c.data(source_key).erase(source_key);
+  } else if (!is_one_list) {
+    ListValue(c.data(source_key), source_key, source).pop(*from, count);
+  }
+  if (target == nullptr) c.created(target_key.bytes);
+  c.changed(target_key.bytes, config::kNotifyList, names_of(*to).push_event);
+  c.changed(source_key.bytes, config::kNotifyList, names_of(*from).pop_event);
+  if (empties_source) c.changed(source_key.bytes, config::kNotifyGeneric, "del");
+  c.replicate_together([&] {
+    c.replicate_as(move.take());
+    c.replicate_as(push);
+    // The pop has removed the key there, with its expiry.
+    const Entry* kept = is_one_list && count == size ? c.data(target_key).find(target_key) : nullptr;
+    store::IntText millis;
+    if (kept != nullptr && kept->expiry()) c.replicate_as({"PEXPIREAT", target_key.bytes, print_millis(*kept->expiry(), millis)});
+  });
+}
 
 void lmove(Context& c) {
   const auto from = read_end(c, c.arg(3));

@@ -176,6 +176,23 @@ constexpr CommandSpec kListRecords[] = {
                      "whereto/oneof{left/pure-token=LEFT right/pure-token=RIGHT}",
     },
     {
+        .name = "lmovem",
+        .handler = handlers::lmovem,
+        .arity = -5,
+        .flags = kWrite | kDenyOom,
+        .categories = kCatList,
+        .keys = kMoveKeys,
+        .spanning = Spanning::kElements,
+        .since = "8.10.0",
+        .group = "list",
+        .summary = "Takes several elements from one end of a list, pushes them onto one end of another list or the same, and "
+                   "returns them.",
+        .complexity = "O(N) for N elements",
+        .arguments = "source/key#0 destination/key#1 wherefrom/oneof{left/pure-token=LEFT right/pure-token=RIGHT} "
+                     "whereto/oneof{left/pure-token=LEFT right/pure-token=RIGHT} how-many/block?{selector/oneof{"
+                     "count/integer=COUNT exactly/integer=EXACTLY} ordering/oneof{obo/pure-token=OBO bulk/pure-token=BULK}}",
+    },
+    {
         .name = "lmpop",
         .handler = handlers::lmpop,
         .arity = -4,

@@ -62,6 +62,7 @@ ROWS: dict[str, list[str]] = {
     "list": [
         "LPUSH $key $text", "RPUSH $key $text", "LPUSHX $key $text", "RPUSHX $key $text", "LPOP $key", "RPOP $key 3",
         "LMPOP 1 $key LEFT", "BLPOP $key 1", "BRPOP $key 1", "BLMPOP 1 1 $key RIGHT", "LMOVE $key $key2 LEFT RIGHT",
+        "LMOVEM $key $key2 LEFT RIGHT COUNT 3 BULK",
         "BLMOVE $key $key2 LEFT RIGHT 1", "RPOPLPUSH $key $key2", "BRPOPLPUSH $key $key2 1", "LLEN $key", "LINDEX $key $index",
         "LSET $key $index $fresh", "LRANGE $key 0 -1", "LPOS $key $member", "LINSERT $key AFTER $member $fresh",
         "LREM $key 1 $member", "LTRIM $key 1 -2", "SORT_RO $key ALPHA LIMIT 0 20",

@@ -27,6 +27,7 @@ NEWER = ["SET {n}s? ? IFEQ ?", "SET {n}s? ? IFEQ ? GET KEEPTTL", "SET {n}s? ? IF
          "XADD {n}x ACKED MAXLEN 1? 1-* f v", "XADD {n}x KEEPREF MAXLEN ~ 2? 1-* f v", "XTRIM {n}x MAXLEN ? DELREF",
          "XDELEX {n}x DELREF IDS 2 1-? 1-?", "XACKDEL {n}x g ACKED IDS 1 1-?",
          "INCREX {n}s? BYINT ? UBOUND 5 SATURATE PERSIST", "ZUNIONSTORE {n}z 2 {n}set? {n}set? AGGREGATE COUNT",
+         "LMOVEM {n}l? {n}l? LEFT LEFT COUNT 3 BULK", "LMOVEM {n}l? {n}l? RIGHT LEFT EXACTLY 2 OBO",
          "SET {n}s? ?", "HSET {n}h? ? ? ? ?", "SADD {n}set? ? ?"]
 
 
