@@ -1,4 +1,4 @@
-"""Commands about all keys show only committed keys, and neither they nor queries see half of a transaction."""
+"""Commands about all keys show only committed keys, and neither they, pops nor queries see half of a transaction."""
 
 from integration.lib import resp
 from integration.lib.background import Background
@@ -77,6 +77,17 @@ class Listings(RouterCase):
             for _ in range(25):
                 keys, size, any_key = client.pipeline([("KEYS", "*"), ("DBSIZE",), ("RANDOMKEY",)])
                 self.assertEqual([len(keys), size, any_key is not None], [1, 1, True])
+
+
+class Pops(RouterCase):
+    def test_a_pop_does_not_time_out_while_an_element_moves_between_its_keys(self):
+        first, second, _ = self.routed(3, 0, **CALM).servers
+        client = self.raw(second)
+        moves = [("LMOVE", source, target, "LEFT", "LEFT") for source, target in ((A, C), (C, B), (B, A))]
+        with Repeated(first.router_port, lambda _: moves * 3):
+            for _ in range(300):
+                client.call("RPUSH", A, "element")
+                self.assertIsNotNone(client.call("BLPOP", B, C, A, "0.001"))
 
 
 class Queries(RouterCase):

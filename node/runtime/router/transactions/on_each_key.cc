@@ -147,6 +147,19 @@ bool can_be_joined(const commands::CommandSpec& spec, Words args) {
 
 }  // namespace
 
+Steps prove_absent(Job& job, Words keys, bool& are_absent) {
+  std::vector<std::string_view> words{"EXISTS"};
+  words.append_range(keys);
+  const JobCommand::Ptr exists = JobCommand::of(*commands::resolve(words), words, job.command().slot);
+  Split split(job, *exists);
+  const std::span<Call> calls = split.newest_calls();
+  for (Call& call : calls) call.marks = resp::kAsksAge | resp::kCountsNothing;
+  const Instant began = job.upstreams.now();
+  co_await job.at_owners(calls);
+  are_absent = std::ranges::all_of(
+      calls, [began](const Call& call) { return call.ok() && call.reply == ":0\r\n" && call.unchanged_since < began; });
+}
+
 Steps commit_pipeline(Job& job, Coordinator& coordinator) {
   const std::vector<const JobCommand*> all = commands_of(job);
   std::vector<std::string> replies(all.size());

@@ -150,7 +150,7 @@ Steps probe_keys(Attempt& attempt, const SpanCommand& c, std::span<std::string> 
   co_return;
 }
 
-// A pop from the first key needs no lock, and neither does one that finds all keys empty.
+// A pop from the first key needs no lock. A null reply only says that each key was empty at some moment.
 Steps pop_once(SpanScheduler& scheduler, Span& span, const SpanCommand& command) {
   do {
     std::vector<std::string> exists(command.keys.size(), ":0\r\n");
@@ -162,6 +162,16 @@ Steps pop_once(SpanScheduler& scheduler, Span& span, const SpanCommand& command)
     co_await run_with_keys(scheduler, span, command,
                            keys_of(command).first(1 + static_cast<size_t>(found - exists.begin())));
   } while (is_null_reply(command.reply) && span.job.client != nullptr);
+}
+
+// A pop may answer null only if all its keys were empty at one moment, since an element can move between them.
+Steps confirm_null(SpanScheduler& scheduler, const Span& span, const SpanCommand& command) {
+  Job& job = span.job;
+  if (!is_pop(job) || !isolates_commands(job.worker) || job.client == nullptr) co_return;
+  job.renew_deadline();
+  bool are_absent = false;
+  co_await prove_absent(job, keys_of(command), are_absent);
+  if (!are_absent && job.client != nullptr) co_await run_with_keys(scheduler, span, command, keys_of(command));
 }
 
 // The keys behind the one that has woken a pop may be reserved for other clients.
@@ -220,7 +230,7 @@ Steps blocking_across(Job& job, Coordinator& coordinator) {
       co_await run_once(coordinator.scheduler, span, command, takes_locks(job));
     }
     const std::optional<Millis> timeout = is_null_reply(reply) ? timeout_of(span, command) : std::nullopt;
-    if (!timeout || job.client == nullptr) co_return answer_with(job, reply);
+    if (!timeout || job.client == nullptr) break;
     // An older owner would run XREADGROUP instead of peeking.
     const bool stands_in_line = job.command().spec->has(commands::kWrite) && !job.worker.routes().has_other_server;
     if (job.command().spec->spanning == commands::Spanning::kStreams)
@@ -235,9 +245,15 @@ Steps blocking_across(Job& job, Coordinator& coordinator) {
     if (job.client->socket.client_closed()) job.client_closed();
     while (!wait->is_over() && job.interruption.empty() && !is_late()) co_await job.sleep();
     if (!job.interruption.empty()) co_return job.answer(job.interruption);
-    if (!wait->is_over()) co_return job.answer(span.caller.resp == resp::Version::kResp3 ? "_\r\n" : "*-1\r\n");
     job.jobs.end_blocking(job);
+    if (!wait->is_over()) {
+      reply = span.caller.resp == resp::Version::kResp3 ? "_\r\n" : "*-1\r\n";
+      break;
+    }
   }
+  wait.reset();
+  if (is_null_reply(reply)) co_await confirm_null(coordinator.scheduler, span, command);
+  answer_with(job, reply);
 }
 
 }  // namespace guccho::runtime::procedures

@@ -17,6 +17,8 @@ Steps pin_stream_positions(Job& job, bool& failed);
 // ---- on_each_key.cc ----
 // MGET and its kin.
 Steps each_key(Job& job, Coordinator& coordinator);
+// Whether a read without locks has seen one moment at which none of the keys existed.
+Steps prove_absent(Job& job, Words keys, bool& are_absent);
 // Runs the job's command and its followers in one transaction. It answers all of them or none.
 Steps commit_pipeline(Job& job, Coordinator& coordinator);
 // Whether such a job can run further commands of its pipeline, and this one among them.
