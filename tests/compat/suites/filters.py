@@ -1,4 +1,4 @@
-"""The tests of filters, sketches and suggestions of redis-py, in both protocols, and of go-redis, on a router port of 3+3."""
+"""The tests of redis-py and go-redis for filters, sketches, suggestions and time series, on a router port of 3+3."""
 
 import os
 from typing import Any
@@ -17,19 +17,20 @@ def prepare() -> None:
 
 def run_go(port: int, exclusions: Any) -> Results:
     folder = go_redis.prepare()
-    fetch.replace(folder, r'(?<=[:"])6379(?=")', {"6379": str(port)}, files=r"^(probabilistic|main)_test\.go$")
+    fetch.replace(folder, r'(?<=[:"])6379(?=")', {"6379": str(port)},
+                  files=r"^(probabilistic|timeseries_commands|main)_test\.go$")
     # With RE_CLUSTER the suite expects one server, and starts no cluster of its own.
     environment = dict(os.environ, REDIS_VERSION="8.8", RE_CLUSTER="true")
-    results: Results = go_redis.ginkgo(folder, fetch.go_test_program(folder), environment, exclusions,
-                                       [" bloom ", " cuckoo ", " CMS ", " TopK ", " t-digest "],
-                                       files="--ginkgo.focus-file=/probabilistic_test.go")
+    results: Results = go_redis.ginkgo(folder, fetch.go_test_program(folder), environment, exclusions, None,
+                                       files="--ginkgo.focus-file=/(probabilistic|timeseries_commands)_test.go")
     return results
 
 
 def run_python(port: int, protocol: int, exclusions: Any) -> Results:
     results: Results = redis_py.run_files(
-        port, redis_py.files_of(["bloom", "search"]), "onlycluster", exclusions, f"--redis-mod-url=redis://localhost:{port}",
-        f"--protocol={protocol}", "-m", "not onlycluster", "-k", "test_bloom or test_auto_complete")
+        port, redis_py.files_of(["bloom", "search", "timeseries"]), "onlycluster", exclusions,
+        f"--redis-mod-url=redis://localhost:{port}", f"--protocol={protocol}", "-m", "not onlycluster",
+        "-k", "test_bloom or test_auto_complete or test_timeseries")
     return results
 
 
