@@ -83,8 +83,11 @@ bool Control::Publisher::receive(cluster::LinkId link, const bus::LightFrame& fr
   return exchange_.receive(link.value, frame);
 }
 
+// The peer answers its SUBSCRIBE at the receipt. If this node could not list it, the workers must already skip nothing.
 void Control::Publisher::end_input(cluster::LinkId link) {
-  if (std::exchange(has_input_, false)) exchange_.send_receipt(link.value);
+  if (!std::exchange(has_input_, false)) return;
+  if (exchange_.outbound.has_unlisted_peer()) share_knowledge();
+  exchange_.send_receipt(link.value);
 }
 
 bool Control::Publisher::is_suspected(const Link& link) const {
@@ -262,7 +265,7 @@ void Control::Publisher::flush() {
   }
 }
 
-void Control::Publisher::tell_workers() {
+void Control::Publisher::share_knowledge() {
   const pubsub::Outbound& outbound = exchange_.outbound;
   const auto until = [this](bool knows) {
     return knows && !is_joining_ ? exchange_.now() + pubsub::Outbound::kLongestTurn : Instant();
@@ -273,8 +276,12 @@ void Control::Publisher::tell_workers() {
                 .lacks_counts = outbound.has_unlisted_peer() || exchange_.inbound.is_unlisted(),
                 .is_cut_off = is_cut_off_};
   outbox_.set_knowledge(knowledge_);
+}
+
+void Control::Publisher::tell_workers() {
+  share_knowledge();
   outbox_.set_listeners(is_joining_ || exchange_.inbound.has_listeners());
-  if (is_joining_ || !outbox_.confirm({outbound.confirmed(), exchange_.inbound.confirmed()})) return;
+  if (is_joining_ || !outbox_.confirm({exchange_.outbound.confirmed(), exchange_.inbound.confirmed()})) return;
   for (const auto& worker : state_.workers.all()) worker->output().bus_advanced();
 }
 

@@ -61,6 +61,7 @@ class Control::Publisher final : private pubsub::Host {
   void take_changes();
   void publish_batch();
   void flush();
+  void share_knowledge();
   void tell_workers();
 
   Control& control_;
