@@ -80,3 +80,12 @@ class InSteps(Case):
             self.assertEqual(set(client.call("SCRIPT", "EXISTS", *names)), {0})
             self.assertEqual(client.pipeline(loads), names)
             self.assertEqual(client.call("EVALSHA", names[-1], 0), 4999)
+
+    def test_a_difference_with_many_small_keys_takes_linear_time(self):
+        members, others = 50_000, [f"small:{number}" for number in range(50_000)]
+        for add, score, subtract in (("SADD", (), ("SDIFFSTORE", "rest")),
+                                     ("ZADD", (1,), ("ZDIFFSTORE", "rest", 1 + len(others)))):
+            with self.subTest(add), self.node().connect(timeout=5) as client:
+                client.call(add, "big", *(word for number in range(members) for word in (*score, number)))
+                client.pipeline([(add, key, *score, 2 * number, *score, "other") for number, key in enumerate(others[:1000])])
+                self.assertEqual(client.call(*subtract, "big", *others), members - 1000)

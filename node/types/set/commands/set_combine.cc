@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/commands/difference.h"
 #include "node/commands/ranges.h"
 #include "node/commands/room.h"
 #include "node/commands/text.h"
@@ -53,11 +54,19 @@ void intersect(const Sets& sets, const Take& take) {
   });
 }
 
-// The members of the first that no other has; those most likely to have one are asked first.
+// The members of the first that no other has.
 void subtract(const Sets& sets, const Take& take) {
   Sets others(sets.begin() + 1, sets.end());
-  std::ranges::stable_sort(others, std::greater{}, [](const SetView& set) { return set.size(); });
+  SubtractedMembers subtracted;
+  store::IntText scratch;
+  SubtractedMembers::walk_small_inputs(others, sets[0].size(), [&](const SetView& small) {
+    small.for_each_element([&](const Member& member) {
+      if (sets[0].contains(member)) subtracted.add(member.text(scratch));
+      return true;
+    });
+  });
   sets[0].for_each_element([&](const Member& member) {
+    if (!subtracted.is_empty() && subtracted.contains(member.text(scratch))) return true;
     return std::ranges::any_of(others, [&](const SetView& set) { return set.contains(member); }) || take(member);
   });
 }

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "node/commands/difference.h"
 #include "node/commands/numbers.h"
 #include "node/commands/replicated.h"
 #include "node/commands/room.h"
@@ -234,10 +235,18 @@ void intersect(const CombineRequest& request, RoomMeter& room, const std::functi
 }
 
 void subtract(const CombineRequest& request, RoomMeter& room, Found& found) {
-  const std::span<const Input> inputs = request.inputs;
-  inputs[0].for_each(room, [&](std::string_view member, double score) {
-    const bool elsewhere =
-        std::ranges::any_of(inputs.subspan(1), [&](const Input& other) { return other.score(member).has_value(); });
+  const Input& first = request.inputs.front();
+  std::vector<Input> others(request.inputs.begin() + 1, request.inputs.end());
+  SubtractedMembers subtracted;
+  SubtractedMembers::walk_small_inputs(others, first.size(), [&](const Input& small) {
+    small.for_each(room, [&](std::string_view member, double) {
+      if (first.score(member)) subtracted.add(member);
+      return true;
+    });
+  });
+  first.for_each(room, [&](std::string_view member, double score) {
+    const auto has_member = [member](const Input& other) { return other.score(member).has_value(); };
+    const bool elsewhere = subtracted.contains(member) || std::ranges::any_of(others, has_member);
     if (!elsewhere) found.push_back({score, member});
     return elsewhere || room.add(kFoundGrowth);
   });
