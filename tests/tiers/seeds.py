@@ -3,7 +3,7 @@
 import os
 
 # The Python tests read these. test_inputs.py checks that none is missing.
-VARIABLES = [f"GUCCHO_{name}_SEED" for name in ("TEST", "FULL", "SOAK", "MOVES", "HISTORIES", "DISASTERS", "MONEY")]
+VARIABLES = [f"GUCCHO_{name}_SEED" for name in ("TEST", "FULL", "SOAK", "MOVES", "HISTORIES", "DISASTERS", "MONEY", "PIPELINES")]
 SEEDS_OF_A_RUN = 1000  # no run of a simulator plays more, so two numbers share no seed
 
 
