@@ -107,8 +107,10 @@ class Kubectl:
             self("apply", "--server-side", "--force-conflicts", *where, "--filename", str(path))
         given = [each for each in objects if not isinstance(each, Path)]
         if given:
-            listed = json.dumps({"apiVersion": "v1", "kind": "List", "items": given})
-            self("apply", "--server-side", "--force-conflicts", *where, "--filename", "-", given=listed)
+            # The API server validates a stream of objects. For a List, kubectl does that itself and first downloads the schemas
+            # of all kinds, which can exceed its timeout on a busy machine.
+            stream = "\n".join(map(json.dumps, given))
+            self("apply", "--server-side", "--force-conflicts", *where, "--filename", "-", given=stream)
 
     def wait_for_kinds(self) -> None:
         """The API server lists the kind of a new CRD only a moment after it has taken the CRD."""
