@@ -118,6 +118,37 @@ class Copies(TransferCase):
             self.assertEqual(server.call("TS.QUERYINDEX", "size=big"), [b"s"])
         self.assertEqual(Program("compare", "--from", uri(source), "--to", uri(target)).result()["keys"], 2)
 
+    def test_a_rule_over_two_slots_is_not_brought_into_several_primaries(self):
+        source, (cluster, port) = self.server(cluster=False, appendonly="yes"), self.routed(2)
+        client, target = self.enterContext(Connection(port)), uri(cluster.servers[0])
+        client.call("SET", "precious", 1)
+
+        def expect_refused(*arguments):
+            self.assertIn('rule from "a" to "b" has its keys in two slots', Program(*arguments, "--to", target, "--replace").error())
+            self.assertEqual(client.call("KEYS", "*"), [b"precious"])
+
+        for request in (("TS.CREATE", "a"), ("TS.CREATE", "b"), ("TS.CREATERULE", "a", "b", "AGGREGATION", "sum", 5), ("SAVE",)):
+            source.call(*request)
+        for place in ("dump.rdb", "appendonlydir"):
+            expect_refused("restore", "--from", f"{source.directory}/{place}")
+        expect_refused("import", "--from", uri(source))
+        restored = self.server(cluster=False, appendonly="yes")
+        restored.call("RESTORE", "a", 0, source.call("DUMP", "a"))
+        expect_refused("restore", "--from", f"{restored.directory}/appendonlydir")
+
+        with self.subTest("the keys get one hash tag"):
+            source.call("RENAME", "b", "{a}b")
+            source.call("SAVE")
+            Program("restore", "--from", f"{source.directory}/dump.rdb", "--to", target, "--replace").result()
+            run_all(client, [("TS.ADD", "a", 1, 7), ("TS.ADD", "a", 9, 1)])
+            self.assertEqual(samples_of(client.call("TS.RANGE", "{a}b", "-", "+")), [(0, 7)])
+
+        with self.subTest("a cluster takes its own backup back"):
+            client.call("RESTORE", "a", 0, restored.call("DUMP", "a"), "REPLACE")
+            backups = self.folder()
+            Program("backup", "--from", target, "--to", backups).result()
+            self.assertEqual(Program("restore", "--from", backups, "--to", target, "--replace").result()["keys"], 2)
+
     def test_big_series_move_with_their_slot_while_their_rule_runs(self):
         cluster, port = self.routed(2)
         source = cluster.owner_of(slot_of("s"))

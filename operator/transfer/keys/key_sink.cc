@@ -5,9 +5,11 @@
 
 #include "node/base/intake_mark.h"
 #include "node/base/words.h"
+#include "node/commands/dialects.h"
 #include "node/commands/log_notes.h"
 #include "node/types/string/codec.h"
 #include "operator/transfer/client/connection.h"
+#include "operator/transfer/client/topology.h"
 
 namespace guccho::transfer {
 
@@ -78,6 +80,12 @@ void Need::add_feature(std::optional<store::Feature> feature) {
   sketches |= feature == store::Feature::kSketches;
 }
 
+void Need::add_command(Arguments command) {
+  const std::optional<store::Feature> feature = commands::needed_feature(command);
+  add_feature(feature);
+  if (feature == store::Feature::kSketches && !split_rule) split_rule = find_split_rule(command);
+}
+
 Status Need::set_catalog(std::string_view encoded) {
   Result<search::CatalogPtr> decoded = search::Catalog::decode(encoded);
   if (!decoded) return std::unexpected(decoded.error());
@@ -94,6 +102,7 @@ void Need::raise_to(const Need& other) {
   field_expiry |= other.field_expiry;
   bloom |= other.bloom;
   sketches |= other.sketches;
+  if (!split_rule) split_rule = other.split_rule;
   if (other.catalog->stamp() > catalog->stamp()) catalog = other.catalog;
 }
 
@@ -107,6 +116,9 @@ Status Census::take_indexes(std::string_view catalog) {
 Status Census::take(Slot slot, rdb::Record&& record) {
   const bool begins_key = record.first;
   if (record.image() != nullptr) of_all_slots_.add_feature(record.image()->feature());
+  // In one of several shards such a rule has stopped already, which must not prevent the restore of a backup.
+  if (auto rule = find_split_rule(record); rule && !of_all_slots_.split_rule && takes_exactly(all_slots()))
+    of_all_slots_.split_rule = std::move(rule);
   const uint64_t longest = longest_argument(record);
   const Result<uint64_t> bytes = packing_ ? measure_footprint(std::move(record), *packing_)
                                           : (begins_key ? record.key.size() : 0) + record.sizes().least_stored;

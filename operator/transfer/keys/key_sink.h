@@ -11,6 +11,7 @@
 #include "operator/transfer/keys/log_origin.h"
 #include "operator/transfer/keys/modules.h"
 #include "operator/transfer/keys/selection.h"
+#include "operator/transfer/keys/split_rule.h"
 
 namespace guccho::transfer {
 
@@ -92,10 +93,13 @@ struct Need {
   bool field_expiry = false;
   bool bloom = false;  // or suggestions
   bool sketches = false;
+  std::optional<SplitRule> split_rule;  // the first one
   search::CatalogPtr catalog = search::Catalog::empty();
 
   // Of a value, or of a command.
   void add_feature(std::optional<store::Feature> feature);
+  // Adds the feature and the rule of a logged command.
+  void add_command(Arguments command);
   // It replaces the earlier one of the same shard. Fails for one that this release cannot read.
   Status set_catalog(std::string_view encoded);
   // All but the keys and their bytes. Of the shards' catalogs, the newest counts.

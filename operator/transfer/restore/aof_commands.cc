@@ -79,7 +79,7 @@ Status AofCommands::check(Arguments command) {
     return {};
   }
   ++count_;
-  need_.add_feature(commands::needed_feature(command));
+  need_.add_command(command);
   if (const auto catalog = commands::logged_catalog(command)) return need_.set_catalog(*catalog);
   const commands::CommandSpec* spec = commands::resolve(command);
   // Replay judges these, in the rehearsal and the trial.

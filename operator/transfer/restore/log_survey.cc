@@ -51,7 +51,7 @@ Status LogSurvey::add(Arguments command) {
   if (const auto catalog = commands::logged_catalog(command)) return need_.set_catalog(*catalog);
   if (!has_keys && spec->effect == commands::ShardEffect::kNone) return {};
   ++commands_;
-  need_.add_feature(commands::needed_feature(command));
+  need_.add_command(command);
   for (const std::string_view word : command) need_.longest_argument = std::max(need_.longest_argument, word.size());
   changes_wanted_keys_ |= !has_keys;
   if (has_keys) add_keys(*spec, command);

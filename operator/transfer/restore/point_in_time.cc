@@ -175,6 +175,7 @@ Need PointInTime::need_in(const Room& room) const {
   for (const Checked& each : checked_) counts.push_back(&each.census);
   Need need = need_of(room, counts);
   for (const Checked& each : checked_) each.survey.raise(need);
+  if (logs_.shards.size() > 1) need.split_rule.reset();  // it has stopped in the source too
   need.bytes += indexes_.bytes_in(room.slots);
   need.keys = 0;
   for (const ShardLog& log : logs_.shards) need.keys += share_of(log.keys, log.slots, room.slots);

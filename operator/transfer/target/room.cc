@@ -196,6 +196,12 @@ Status check_room(const Room& room, const Need& need) {
                     "that it knows them",
                     room.name));
   }
+  if (need.split_rule && room.slots.size() != kSlotCount) {
+    return fail(
+        fmt::format("the compaction rule from {} to {} has its keys in two slots, so it needs a cluster with one "
+                    "primary. Use such a cluster, or give the two keys one hash tag at the source",
+                    quoted_key(need.split_rule->source), quoted_key(need.split_rule->destination)));
+  }
   if (need.databases > room.databases) {
     return fail(fmt::format("there are keys in database {}, and {} has only {} databases", need.databases - 1,
                             room.name, room.databases));
