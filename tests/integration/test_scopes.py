@@ -22,7 +22,7 @@ ARGUMENTS = {
     "config|set": "maxmemory-policy noeviction", "script|load": "return", "script|exists": SHA, "script|show": SHA,
     "swapdb": "0 1", "shutdown": "ABORT", "client|unblock": str(2**62), "commandlog|len": "slow",
     "ft.create": "i SCHEMA t TEXT", "ft.alter": "unknown SCHEMA ADD t TEXT", "ft.cursor|del": "a 1", "ft.cursor|read": "a 1",
-    "json.mget": "a c $",
+    "json.mget": "a c $", "ts.madd": "a 1 1 c 1 1", **dict.fromkeys(["cms.merge", "tdigest.merge"], "a 1 a"),
 }
 NOT_SENT = {"sync": "its reply is no RESP", "psync": "likewise", "exec": "it goes where the queued keys are",
             "info": "it is what this test asks the nodes with",
