@@ -297,7 +297,7 @@ int Sorter::compare_weights(const Item& a, const Item& b) const {
 }
 
 bool Sorter::sort() {
-  if (!options_.sorted) return true;
+  if (!options_.sorted || refused()) return true;
   bool numbers = true;
   for (Item& item : items_) {
     numbers = weigh(item) && numbers;
