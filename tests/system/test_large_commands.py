@@ -116,7 +116,7 @@ class LargeCommands(Case):
         if (peak := take_peak(self.node)) > MOST_RESIDENT:
             self.faults.append(f"{peak // MIB} MiB, at {shown}")
         if reply.startswith(b"-OOM") and self.look() != self.state:
-            self.faults.append(f"a refused request has changed data, at {shown}")
+            self.faults.append(f"a refused request has changed data, at {shown}: {reply!r}")
         self.repair()
         if not reply.startswith(b"-") or reply.startswith(b"-OOM"):
             self.accepted.add(form.name)

@@ -11,10 +11,11 @@ class TimeSeries(ValueWorkload):
     """Each series has a rule whose buckets hold two of its samples."""
 
     groups, value_type = ("timeseries",), "series"
+    is_released = False
     BUCKET = 2 * SPREAD
 
     def sums_of(self, key: str) -> str:
-        return f"{{{key}}}:sums"
+        return f"sums:{{{key}}}"
 
     def definitions(self) -> list[Command]:
         return [command for key in map(self.key, range(SPREAD)) for command in (

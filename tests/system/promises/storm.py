@@ -64,6 +64,7 @@ class Storm:
         self._reads = [encode(*command) for command in workload.heavy_reads()]
         self._keys = [workload.key(f"heavy{number:02}") for number in range(READERS + DEAF + LEAVING)]
         commands = workload.heavy_write(self._keys[0])
+        self._writes = sum(command[0] != "DEL" for command in commands)
         self._write = b"".join(encode(*each) for each in ([("MULTI",), *commands, ("EXEC",)] if len(commands) > 1 else commands))
         with self._connect() as connection:
             bulk = workload.bulk()
@@ -78,6 +79,13 @@ class Storm:
     def _write_of(self, key: str) -> bytes:
         return self._write.replace(self._keys[0].encode(), key.encode())
 
+    def _has_written(self, reply: bytes) -> bool:
+        if not self._is_refusal(reply) or b"-OOM the command has run" in reply:
+            return True
+        # A transaction of one slot keeps the writes before a refused one, and its reply says so.
+        _, is_transaction, results = reply.rpartition(b"+QUEUED\r\n")
+        return bool(is_transaction) and results.startswith(b"*") and results.count(b"\r\n-") < self._writes
+
     def _read_and_check(self, key: str) -> None:
         # The node may close a connection whose request or reply it has no room for.
         with contextlib.suppress(EOFError, ConnectionError), self._connect() as connection:
@@ -88,8 +96,7 @@ class Storm:
             if self._write:
                 reply = ask(connection, self._write_of(key))
                 exists = ask_until_served(connection, encode("EXISTS", key)) == b":1\r\n"
-                has_run = not self._is_refusal(reply) or b"-OOM the command has run" in reply
-                assert exists == has_run or not self._checks_data, \
+                assert exists == self._has_written(reply) or not self._checks_data, \
                     f"the key does not match the write's reply {reply[:100]!r} ... {reply[-200:]!r}"
 
     def _send_only(self, key: str, leave: threading.Event) -> None:
