@@ -36,6 +36,9 @@ HWY_INLINE hn::Vec<Tag> load(const char* at, Tag tag = {}) {
 // ---- bitmaps ----
 
 uint64_t count_ones(std::string_view bytes) {
+  // The processor's own prefetcher stops at the end of each page.
+  constexpr size_t kCacheLine = 64;
+  constexpr size_t kPrefetchDistance = 2048;
   const hn::ScalableTag<uint8_t> widest;
   const hn::Repartition<uint64_t, decltype(widest)> longs;
   const size_t lanes = hn::Lanes(widest);
@@ -43,8 +46,11 @@ uint64_t count_ones(std::string_view bytes) {
   size_t at = 0;
   const auto ones_at = [&](size_t index)
                            HWY_ATTR { return hn::PopulationCount(load(&bytes[at + (index * lanes)], widest)); };
-  for (; at + (4 * lanes) <= bytes.size(); at += 4 * lanes)
+  for (; at + (4 * lanes) <= bytes.size(); at += 4 * lanes) {
+    for (size_t line = 0; line < 4 * lanes; line += kCacheLine)
+      __builtin_prefetch(&bytes[std::min(at + line + kPrefetchDistance, bytes.size() - 1)]);
     sums = hn::Add(sums, hn::SumsOf8(hn::Add(hn::Add(ones_at(0), ones_at(1)), hn::Add(ones_at(2), ones_at(3)))));
+  }
   for (; at + lanes <= bytes.size(); at += lanes) sums = hn::Add(sums, hn::SumsOf8(ones_at(0)));
   uint64_t count = hn::GetLane(hn::SumOfLanes(longs, sums));
   for (; at < bytes.size(); ++at) count += static_cast<uint64_t>(__builtin_popcount(static_cast<uint8_t>(bytes[at])));
