@@ -1,4 +1,4 @@
-"""The tests of redis-py and go-redis for filters, sketches, suggestions and time series, on a router port of 3+3."""
+"""The tests of redis-py and go-redis for filters, sketches, suggestions and time series, on router ports of 1+1 and 3+3."""
 
 import os
 from typing import Any
@@ -34,12 +34,16 @@ def run_python(port: int, protocol: int, exclusions: Any) -> Results:
     return results
 
 
-def run(_kind: object, exclusions: Any, _only: object = None) -> Results:
-    cluster = routed_cluster(3, 1)
+def run_on(primaries: int, exclusions: Any) -> Results:
+    cluster = routed_cluster(primaries, 1)
     try:
         port = cluster.start().form().servers[0].router_port
         parts = {"go-redis": run_go(port, exclusions),
                  **{f"RESP{protocol}": run_python(port, protocol, exclusions) for protocol in (2, 3)}}
     finally:
         cluster.remove()
-    return {f"{part} {test}": result for part, tests in parts.items() for test, result in tests.items()}
+    return {f"{primaries}+{primaries} {part} {test}": result for part, tests in parts.items() for test, result in tests.items()}
+
+
+def run(_kind: object, exclusions: Any, _only: object = None) -> Results:
+    return run_on(1, exclusions) | run_on(3, exclusions)
