@@ -1,4 +1,4 @@
-// What a change of a series means for one of its rules. The rule's state depends only on the series itself, and not on
+// Applies a change of a series to one of its rules. The rule's state depends only on the series itself, and not on
 // whether its destination exists.
 #pragma once
 

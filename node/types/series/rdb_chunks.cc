@@ -23,7 +23,7 @@ constexpr uint64_t sign_extended(uint64_t number, int count) {
   return count == 0 ? 0 : static_cast<uint64_t>(static_cast<int64_t>(number << (64 - count)) >> (64 - count));
 }
 
-// What the next sample is compared with. Arithmetic on times wraps around.
+// The reference for the next sample. Arithmetic on times wraps around.
 struct StreamState {
   uint64_t time = 0;
   uint64_t value = 0;

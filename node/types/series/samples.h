@@ -30,7 +30,7 @@ class ChunkObserver {
 
 class Samples {
  public:
-  // What a change needs.
+  // The resources that a change needs.
   struct Means {
     store::SlabAllocator& alloc;
     size_t block_capacity;

@@ -1,4 +1,4 @@
-// What one type of sketch says about its value in RDB, where it is a type of Redis' module. After the module's ID come
+// Describes the value of one type of sketch in RDB, where it is a type of Redis' module. After the module's ID come
 //
 //   the head:   fields with the dimensions and counts
 //   the tables: strings whose bytes are all valid; one after the other, they are the beginning of the sketch's array
