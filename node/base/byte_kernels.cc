@@ -6,6 +6,7 @@
 #include <cstring>
 
 #include "node/base/crc.h"
+#include "node/base/prefetch.h"
 
 // Each further target would take seconds to compile. AVX3_DL is the AVX-512 that counts bits in one instruction.
 #define HWY_WANT_AVX3_DL
@@ -48,7 +49,7 @@ uint64_t count_ones(std::string_view bytes) {
                            HWY_ATTR { return hn::PopulationCount(load(&bytes[at + (index * lanes)], widest)); };
   for (; at + (4 * lanes) <= bytes.size(); at += 4 * lanes) {
     for (size_t line = 0; line < 4 * lanes; line += kCacheLine)
-      __builtin_prefetch(&bytes[std::min(at + line + kPrefetchDistance, bytes.size() - 1)]);
+      prefetch(&bytes[std::min(at + line + kPrefetchDistance, bytes.size() - 1)]);
     sums = hn::Add(sums, hn::SumsOf8(hn::Add(hn::Add(ones_at(0), ones_at(1)), hn::Add(ones_at(2), ones_at(3)))));
   }
   for (; at + lanes <= bytes.size(); at += lanes) sums = hn::Add(sums, hn::SumsOf8(ones_at(0)));
