@@ -1,7 +1,7 @@
 // Reads the rules in the head of a series.
 #include "operator/transfer/keys/split_rule.h"
 
-#include "node/commands/text.h"
+#include "node/commands/command.h"
 #include "node/rdb/dump.h"
 #include "node/slots/slots.h"
 #include "node/types/series/image.h"
@@ -32,9 +32,12 @@ std::optional<SplitRule> find_split_rule(const rdb::Record& record) {
 
 std::optional<SplitRule> find_split_rule(Arguments command) {
   constexpr size_t kPayload = 3;
-  if (command.size() <= kPayload) return std::nullopt;
-  if (commands::equals_ignore_case("ts.createrule", command[0])) return if_split(command[1], command[2]);
-  if (!commands::equals_ignore_case("restore", command[0]) || !rdb::is_dump(command[kPayload])) return std::nullopt;
+  const commands::CommandSpec* spec = command.size() > kPayload ? commands::resolve(command) : nullptr;
+  if (spec == nullptr) return std::nullopt;
+  const bool links_its_keys = spec->spanning == commands::Spanning::kOneSlot && spec->has(commands::kUsesLinkedKeys);
+  if (links_its_keys) return if_split(command[1], command[2]);
+  // Of the commands on keys of any type, only RESTORE has a payload.
+  if ((spec->categories & commands::kCatKeyspace) == 0 || !rdb::is_dump(command[kPayload])) return std::nullopt;
   const Result<rdb::Record> value = rdb::restore(command[kPayload]);
   return value ? find_in_value(command[1], value->image()) : std::nullopt;
 }
