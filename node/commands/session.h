@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "node/base/owned_words.h"
 #include "node/base/port_role.h"
 #include "node/base/time.h"
 #include "node/base/types.h"
@@ -84,7 +85,7 @@ struct Caller {
 // A command that waits for EXEC, with copies of its arguments.
 struct QueuedCommand {
   const CommandSpec* spec;
-  std::vector<std::string> args;
+  OwnedWords args;
 };
 
 // Set to true by whichever worker changes a watched key; read by EXEC.

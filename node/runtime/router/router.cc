@@ -27,7 +27,7 @@ using ScriptHabits = std::vector<std::shared_ptr<scripting::Habits>>;
 ScriptHabits habits_in(ScriptInspector& scripts, std::span<const commands::QueuedCommand> queue) {
   ScriptHabits all;
   for (const commands::QueuedCommand& q : queue) {
-    if (auto habits = commands::is_script_call(*q.spec) ? scripts.habits_of({}, *q.spec, views_of(q)) : nullptr)
+    if (auto habits = commands::is_script_call(*q.spec) ? scripts.habits_of({}, *q.spec, q.args) : nullptr)
       all.push_back(std::move(habits));
   }
   return all;
@@ -378,7 +378,7 @@ void Router::start_exec(const Procedure& procedure, Connection& c, uint64_t sequ
   if (c.tracking) {
     for (const commands::QueuedCommand& q : exec->queue) {
       if (is_valid_caching(*c.tracking, q)) reads_count = c.tracking->opt_in;
-      tracking_.remember(c, *q.spec, views_of(q), reads_count, job.routed_for);
+      tracking_.remember(c, *q.spec, q.args, reads_count, job.routed_for);
     }
   }
   job.set_command(JobCommand::of(std::move(exec), target.slot.value_or(Slot()), target.spans_primaries));

@@ -9,9 +9,9 @@
 namespace guccho::runtime {
 namespace {
 
-commands::QueuedCommand queued(std::vector<std::string> args) {
+commands::QueuedCommand queued(const std::vector<std::string>& args) {
   const std::vector<std::string_view> views(args.begin(), args.end());
-  return {commands::resolve(views), std::move(args)};
+  return {commands::resolve(views), OwnedWords(views)};
 }
 
 TEST(ExecJob, ComesBackAsItWas) {
@@ -24,7 +24,7 @@ TEST(ExecJob, ComesBackAsItWas) {
   ASSERT_EQ(back->queue.size(), job.queue.size());
   for (size_t i = 0; i < job.queue.size(); ++i) {
     EXPECT_EQ(back->queue[i].spec, job.queue[i].spec);
-    EXPECT_EQ(back->queue[i].args, job.queue[i].args);
+    EXPECT_TRUE(std::ranges::equal(back->queue[i].args, job.queue[i].args));
   }
   EXPECT_TRUE(back->effect);
 }

@@ -29,11 +29,9 @@ JobCommand::Ptr JobCommand::of(std::unique_ptr<ExecJob> exec, Slot slot, bool sp
 }
 
 uint64_t JobCommand::long_bytes() const {
-  constexpr size_t kBytesPerArgument = sizeof(std::string) + 16;
   uint64_t bytes = request.capacity() + (args.capacity() * sizeof(std::string_view));
-  for (const commands::QueuedCommand& queued : exec ? exec->queue : std::span<const commands::QueuedCommand>()) {
-    for (const std::string& argument : queued.args) bytes += kBytesPerArgument + argument.size();
-  }
+  for (const commands::QueuedCommand& queued : exec ? exec->queue : std::span<const commands::QueuedCommand>())
+    bytes += sizeof queued + std::span(queued.args).size_bytes() + queued.args.bytes();
   return bytes > kUncountedBytes ? bytes : 0;
 }
 

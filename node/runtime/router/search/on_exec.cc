@@ -22,7 +22,7 @@ Steps exec_with_searches(Job& job, ClusterCatalog& catalog, Coordinator& coordin
     while (replies.left() != 0 && count - replies.left() < place) whole += replies.next();
     std::string reply;
     job.answer_to = [&reply](std::string_view answer) { reply = answer; };
-    JobCommand::Ptr transaction = job.set_command(JobCommand::of(*command.spec, views_of(command), Slot()));
+    JobCommand::Ptr transaction = job.set_command(JobCommand::of(*command.spec, command.args, Slot()));
     job.renew_deadline();
     co_await search_command(job, catalog, coordinator);
     job.answer_to = nullptr;

@@ -45,7 +45,7 @@ std::optional<Call> call_of_transaction(Job& job) {
   resp::Buffer request;
   for (const commands::QueuedCommand& q : job.command().exec->queue) {
     if (!runs_there(*q.spec)) continue;
-    const std::vector<std::string_view> args = views_of(q);
+    const std::span<const std::string_view> args = q.args;
     resp::append_request(request, args);
     call.message.describe(job.uses.script_inspector, *q.spec, args);
     ++call.message.commands;
@@ -67,7 +67,7 @@ std::string complete_here(Job& job, resp::Elements theirs) {
     if (q.spec->scope == commands::Scope::kRefused) {
       reply += fmt::format("-{}\r\n", commands::kNoClusterSupport);
     } else {
-      reply += runs_here(*q.spec) && !there.starts_with('-') ? job.run_here(*q.spec, views_of(q)) : std::string(there);
+      reply += runs_here(*q.spec) && !there.starts_with('-') ? job.run_here(*q.spec, q.args) : std::string(there);
     }
   }
   if (c.tracking) {
@@ -164,7 +164,7 @@ Steps run_queue(Attempt& attempt, const ExecJob& exec, std::vector<std::string>&
   attempt.in_exec = true;
   for (const commands::QueuedCommand& q : exec.queue) {
     if (!runs_there(*q.spec) || !attempt.is_good()) continue;
-    const std::vector<std::string_view> args = views_of(q);
+    const std::span<const std::string_view> args = q.args;
     const SpanCommand command(*q.spec, args, replies[at++]);
     // A later EVALSHA runs at this node.
     if (q.spec->fanout == commands::Fanout::kLoadScript)
@@ -203,7 +203,7 @@ Steps exec_across(Job& job, Coordinator& coordinator, RemoteWatches watches) {
   for (const commands::WatchedKey& key : exec.watched) span.need(key_slot(key.name), {});
   size_t count = 0;
   for (const commands::QueuedCommand& q : exec.queue) {
-    span.need(*q.spec, views_of(q));
+    span.need(*q.spec, q.args);
     count += runs_there(*q.spec) ? 1 : 0;
   }
   std::vector<std::string> replies(count);
@@ -245,7 +245,7 @@ bool can_be_joined(std::span<const commands::QueuedCommand> queue) {
   for (const commands::QueuedCommand& q : queue) {
     if (!is_simple(q) || runs_here(*q.spec)) return false;
     keys += q.spec->plain ? 1 : q.args.size() - 1;
-    for (const std::string& word : q.args) bytes += word.size();
+    bytes += q.args.bytes();
   }
   return keys <= Coordinator::kMostKeysOfFollower && bytes <= Coordinator::kMostBytesOfFollower;
 }
@@ -265,7 +265,7 @@ Steps exec_together(Job& job, Coordinator& coordinator) {
   for (const Job::Follower& follower : job.followers) transactions.push_back({follower.command->exec.get()});
   Span span = coordinator.pipeline_span(job);
   for (const PipelinedTransaction& each : transactions) {
-    for (const commands::QueuedCommand& q : each.exec->queue) span.need(*q.spec, views_of(q));
+    for (const commands::QueuedCommand& q : each.exec->queue) span.need(*q.spec, q.args);
   }
   const Span::Body body = [&transactions](Attempt& attempt) { return run_queues(attempt, transactions); };
   co_await coordinator.scheduler.run(span, body, SpanScheduler::Sharing::kAnySlots);

@@ -25,7 +25,7 @@ std::string late_denial(NodeState& node, const commands::Caller& caller, const c
     return why.empty() ? why : "NOPERM " + why;
   }
   for (const commands::QueuedCommand& q : exec->queue) {
-    const std::string why = denial(node, caller, *q.spec, views_of(q), acl::LogContext::kMulti);
+    const std::string why = denial(node, caller, *q.spec, q.args, acl::LogContext::kMulti);
     if (!why.empty()) return exec_abort("NOPERM " + why);
   }
   return {};

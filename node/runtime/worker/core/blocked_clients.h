@@ -41,7 +41,7 @@ struct ReplyPlace {
 struct BlockedCommand {
   ReplyPlace place;
   const commands::CommandSpec* spec = nullptr;
-  std::vector<std::string> args;
+  OwnedWords args;
   Slot slot;
   commands::Caller caller;
   std::vector<std::string> keys;

@@ -13,7 +13,7 @@ namespace guccho::runtime {
 std::string request_of(const ExecJob& job) {
   resp::Buffer out;
   out.append(resp::kMultiRequest);
-  for (const commands::QueuedCommand& q : job.queue) resp::append_request(out, views_of(q));
+  for (const commands::QueuedCommand& q : job.queue) resp::append_request(out, q.args);
   out.append(resp::kExecRequest);
   return std::string(out.view());
 }
@@ -26,7 +26,7 @@ std::unique_ptr<ExecJob> exec_job_of(std::string_view request) {
     resp::CommandParser parser;
     parser.next(request, {.max_bulk_length = std::numeric_limits<size_t>::max() / 2});
     const std::span<const std::string_view> args = parser.args();
-    job->queue.push_back({commands::resolve(args), {args.begin(), args.end()}});
+    job->queue.push_back({commands::resolve(args), OwnedWords(args)});
     request.remove_prefix(parser.consumed());
   }
   job->effect = std::ranges::any_of(job->queue, [](const auto& q) { return has_effect(q.spec->flags); });

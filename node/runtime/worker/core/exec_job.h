@@ -13,10 +13,6 @@
 
 namespace guccho::runtime {
 
-inline std::vector<std::string_view> views_of(const commands::QueuedCommand& command) {
-  return {command.args.begin(), command.args.end()};
-}
-
 // EXEC, to be run as a unit.
 struct ExecJob {
   std::vector<commands::QueuedCommand> queue;

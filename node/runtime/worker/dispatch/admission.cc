@@ -169,7 +169,7 @@ struct HeldSlots : Check {
         c.transaction.part.lock != 0) {
       return Admitted::kPassed;
     }
-    const auto touches = [this](const commands::QueuedCommand& q) { return may_touch_held(*q.spec, views_of(q)); };
+    const auto touches = [this](const commands::QueuedCommand& q) { return may_touch_held(*q.spec, q.args); };
     if (!may_touch_held(d.spec, d.args) && !(d.runs_queue && std::ranges::any_of(c.transaction.queue, touches)))
       return Admitted::kPassed;
     uses_.waiting.pause_client(c, d.spec.has(commands::kBlocking));

@@ -282,9 +282,7 @@ void Dispatcher::run_on_all_keys(Connection& c, const CommandSpec& spec, std::sp
 }
 
 void Dispatcher::run_exclusive(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args) {
-  auto run = [this, &spec, copy = std::vector<std::string>(args.begin(), args.end()),
-              asking = c.asking](Connection& connection) {
-    const std::vector<std::string_view> views(copy.begin(), copy.end());
+  auto run = [this, &spec, views = OwnedWords(args), asking = c.asking](Connection& connection) {
     commands::Caller caller = caller_of(connection);
     caller.asking = asking;
     if (!is_permitted(connection, spec, views)) return uses_.connections.release_later(connection.id);

@@ -119,8 +119,8 @@ void Transactions::queue_command(Connection& c, const Dispatch& d) {
     resp::ReplyWriter(c.replies.target(), c.resp).simple("QUEUED");
     return;
   }
-  QueuedCommand queued{.spec = &spec, .args = {args.begin(), args.end()}};
-  for (const std::string& a : queued.args) c.transaction.queued_bytes += a.size();
+  QueuedCommand queued{.spec = &spec, .args = OwnedWords(args)};
+  c.transaction.queued_bytes += queued.args.bytes();
   if (const Refusal refusal = refusal_beside_searches(c.transaction, spec, flags)) return refuse(c, &spec, refusal);
   if (spec.search != commands::SearchAction::kNone) {
     c.transaction.searches.push_back({std::move(queued), c.transaction.queue.size()});
@@ -192,7 +192,7 @@ ExecPlan Transactions::plan_exec(const Connection& c) {
     plan.exclusive |= needs_section(*q.spec);
     if (q.spec->keys.empty()) plan.partitions |= uses_.locator.partitions_of(*q.spec, {});
     if (plan.target.refusal || !commands::is_script_call(*q.spec) || node_.workers.size() == 1) continue;
-    if (!has_trial || uses_.script_inspector.needs_all_partitions(caller, *q.spec, views_of(q)))
+    if (!has_trial || uses_.script_inspector.needs_all_partitions(caller, *q.spec, q.args))
       plan.partitions = worker_.held().all();
   }
   if (transaction.part.is_about_lock())
@@ -286,17 +286,17 @@ void Transactions::forward_exec(Connection& c, std::string_view word, std::uniqu
   const bool watches_elsewhere = c.transaction.watches_elsewhere;
   end_transaction(c);
   for (const QueuedCommand& q : job->queue) {
-    const std::string denial = c.user->unrestricted() ? "" : exec_denial(c, *c.user, *q.spec, views_of(q));
+    const std::string denial = c.user->unrestricted() ? "" : exec_denial(c, *c.user, *q.spec, q.args);
     if (!denial.empty()) return refuse(c, &spec, Refusal::other(exec_abort(denial)));
   }
   for (const auto& [q, place] : job->searches) {
-    if (const std::string denial = exec_denial(c, *c.user, *q.spec, views_of(q)); !denial.empty())
+    if (const std::string denial = exec_denial(c, *c.user, *q.spec, q.args); !denial.empty())
       return refuse(c, &spec, Refusal::other(exec_abort(denial)));
   }
   if (node_.channels.has_monitors()) {
     const std::string who = uses_.executor.monitored_name(c);
-    for (const QueuedCommand& q : job->queue) uses_.executor.feed_monitors(who, c.db, views_of(q), *q.spec);
-    for (const auto& [q, place] : job->searches) uses_.executor.feed_monitors(who, c.db, views_of(q), *q.spec);
+    for (const QueuedCommand& q : job->queue) uses_.executor.feed_monitors(who, c.db, q.args, *q.spec);
+    for (const auto& [q, place] : job->searches) uses_.executor.feed_monitors(who, c.db, q.args, *q.spec);
     uses_.executor.feed_monitors(who, c.db, std::array{word}, spec);
   }
   uses_.router->take_exec(c, std::move(job), target, watches_elsewhere);

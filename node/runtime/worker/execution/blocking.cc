@@ -150,8 +150,7 @@ void Blocking::block(const commands::Context& context, const commands::Block& bl
   // Nothing is outstanding: a blocking command is a barrier.
   command.place = {.worker = worker_.index(), .client = running_->id, .sequence = running_->replies.outstanding().next()};
   command.spec = &context.spec;
-  const std::span<const std::string_view> request = block.request.empty() ? context.args : block.request;
-  command.args.assign(request.begin(), request.end());
+  command.args = OwnedWords(block.request.empty() ? context.args : block.request);
   command.slot = context.slot;
   command.caller = context.caller;
   command.type = block.type;
@@ -276,7 +275,7 @@ void Blocking::retry_locked() {
 }
 
 bool Blocking::passes_locks(Partition& partition, const BlockedCommand& command) {
-  const std::vector<std::string_view> args(command.args.begin(), command.args.end());
+  const std::span<const std::string_view> args = command.args;
   LockGate& gate = uses_.lock_gate;
   locks::Request request = gate.request_of(command.caller, *command.spec, args);
   request.waiter.worker = partition.index;
@@ -290,7 +289,7 @@ bool Blocking::passes_locks(Partition& partition, const BlockedCommand& command)
 void Blocking::serve(Partition& partition, Ticket ticket) {
   const BlockedCommand& command = *partition.blocked.find(ticket);
   const CommandSpec& spec = *command.spec;
-  const std::vector<std::string_view> args(command.args.begin(), command.args.end());
+  const std::span<const std::string_view> args = command.args;
   // Since it began to wait, its user's rules may have changed, too.
   std::string refusal = denial(worker_.node(), command.caller, spec, args, acl::LogContext::kTopLevel);
   if (!refusal.empty()) refusal.insert(0, "NOPERM ");
@@ -340,8 +339,7 @@ void Blocking::time_out() {
     count_call(worker_.stats(), command);
     // Its client keeps its place until the next peek has arrived.
     if (command.caller.stands_in_line()) {
-      const std::vector<std::string_view> args(command.args.begin(), command.args.end());
-      for (const std::string_view key : keys_of(*command.spec, args)) reserve(command.caller, key);
+      for (const std::string_view key : keys_of(*command.spec, command.args)) reserve(command.caller, key);
     }
     end_block(own_, *ticket, timeout_reply(command));
   }
@@ -417,17 +415,15 @@ void Blocking::recheck(bool was_primary) {
 // A client of the router port does not learn of it: its command waits at another node from now on.
 void Blocking::send_elsewhere(Partition& partition, Ticket ticket) {
   const BlockedCommand& command = *partition.blocked.find(ticket);
-  const std::vector<std::string_view> args(command.args.begin(), command.args.end());
   resp::Buffer request;
-  resp::append_request(request, args);
+  resp::append_request(request, command.args);
   end_block(partition, ticket, request.view(), ReplyBatch::Kind::kRequest);
 }
 
 // The error for a command whose keys cannot come to be here any more; empty while they may.
 std::string Blocking::why_not_here(const BlockedCommand& command) const {
   if (command.caller.reach != commands::Reach::kSlot) {
-    const std::vector<std::string_view> args(command.args.begin(), command.args.end());
-    return uses_.locator.find_target(command.caller, *command.spec, args).refusal.text;
+    return uses_.locator.find_target(command.caller, *command.spec, command.args).refusal.text;
   }
   const cluster::View& view = *worker_.routes().view;
   const auto is_slot = [&](const auto& moving) { return moving.slot == command.slot; };

@@ -31,7 +31,7 @@ void rename_events(std::span<Tentative::Effect> effects, const Part& part) {
 
 std::string defer_writes(const ExecJob& job, Database db, Tentative& tentative) {
   if (tentative.writes.size() + job.part.bytes > kMostTentativeBytes) return std::string(kNoRoomForJournal);
-  for (const commands::QueuedCommand& q : job.queue) locks::append_write(tentative.writes, db, views_of(q));
+  for (const commands::QueuedCommand& q : job.queue) locks::append_write(tentative.writes, db, q.args);
   tentative.has_deferred_writes = true;
   return {};
 }
@@ -199,10 +199,10 @@ std::string OwnerSteps::take_lock(const ExecJob& job, const commands::Caller& ca
 // For each key: a null if it is absent, its payload and expiry, or 0 if there is no copy.
 void OwnerSteps::write_copies(const ExecJob& job, Database db, resp::ReplyWriter& reply) {
   const auto keys =
-      job.part.wants_copies ? std::span(job.queue.back().args).subspan(1) : std::span<const std::string>();
+      job.part.wants_copies ? std::span(job.queue.back().args).subspan(1) : std::span<const std::string_view>();
   reply.array(keys.size());
   size_t room = is_memory_tight() ? kLargestCopy : kMostCopiedBytes;
-  for (const std::string& key : keys) {
+  for (const std::string_view key : keys) {
     const Slot slot = key_slot(key);
     store::Keyspace& data = worker_.partition_of(slot).databases[db];
     const store::Entry* entry = data.find({slot, key});

@@ -72,7 +72,7 @@ void TransactionRunner::run_trial(const ExecJob& job, commands::Caller& caller, 
   std::string error(commands::kScriptSpans);
   const QueuedCommand& first = job.queue.front();
   if (job.queue.size() == 1 && caller.reach == commands::Reach::kSlot &&
-      commands::find_keys(*first.spec, views_of(first), key_scratch_) && !key_scratch_.empty()) {
+      commands::find_keys(*first.spec, first.args, key_scratch_) && !key_scratch_.empty()) {
     // The link's later commands for the slot must not overtake the script.
     const Slot slot = key_slot(first.args[key_scratch_.front().index]);
     worker_.node().locks.with([&](locks::LockTable& table) { table.close(caller.client_id, slot, monotonic_now()); });
@@ -102,7 +102,7 @@ void TransactionRunner::run_queue(const ExecJob& job, commands::Caller& caller, 
     }
     last_reply = out.size();
     const QueuedCommand& q = job.queue[i];
-    const std::vector<std::string_view> args = views_of(q);
+    const std::span<const std::string_view> args = q.args;
     // The user is asked now: the transaction itself may have changed it (AUTH).
     std::string denial;
     if (session != nullptr && !session->user->unrestricted()) {

@@ -66,7 +66,7 @@ Target Locator::find_target(const commands::Caller& caller, std::span<const comm
   KeySurvey survey(worker_.routes(), node_.workers.size(), caller);
   bool writes = false;
   for (const commands::QueuedCommand& q : queue) {
-    const std::vector<std::string_view> args = views_of(q);
+    const std::span<const std::string_view> args = q.args;
     survey.add_command(*q.spec, args, key_scratch_);
     if (may_follow_links(worker_, *q.spec)) survey.add_all_partitions();
     writes |= (uses_.script_inspector.effective_flags(*q.spec, args) & commands::kWrite) != 0;
@@ -154,7 +154,7 @@ Refusal Locator::recheck_route(const ExecJob& job, const commands::Caller& calle
   std::vector<std::string_view> keys;
   uint32_t flags = job.effect ? uint32_t{commands::kMayReplicate} : 0;
   for (const commands::QueuedCommand& q : job.queue) {
-    collect_keys(*q.spec, views_of(q), keys);
+    collect_keys(*q.spec, q.args, keys);
     flags |= q.spec->flags & commands::kWrite;
   }
   if (target.route_at_owner) return route_keys(caller, keys, flags);

@@ -71,7 +71,7 @@ locks::Request LockGate::request_of(const commands::Caller& caller, std::span<co
   request.first = part.step == commands::Part::Step::kFirstLock;
   request.all = part.takes_primary_lock();
   request.lock = part.lock;
-  for (const commands::QueuedCommand& q : queue) add_command(request, caller, *q.spec, views_of(q));
+  for (const commands::QueuedCommand& q : queue) add_command(request, caller, *q.spec, q.args);
   for (const commands::WatchedKey& key : watched) request.slots.push_back(key_slot(key.name));
   sort_slots(request);
   return request;
