@@ -1,6 +1,8 @@
 // The words of a part.
 #include "node/commands/part.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <utility>
@@ -31,18 +33,15 @@ uint32_t flags_of(Part::Need need) {
   return kNeedFlags[std::to_underlying(need)];
 }
 
-std::vector<std::string> words_of(const Part& part) {
-  std::vector<std::string> words = {"MULTI",
-                                    std::string(kStepWords[std::to_underlying(part.step)]),
-                                    std::to_string(part.lock),
-                                    std::to_string(part.number),
-                                    std::string(kNeedWords[std::to_underlying(part.need)]),
-                                    part.coordinator.str(),
-                                    std::to_string(part.bytes)};
-  if (part.is_about_lock())
-    words.insert(words.end(),
-                 {std::to_string(part.clock.time_since_epoch().count()), part.wants_copies ? "1" : "0", part.detail});
-  return words;
+void with_words(const Part& part, const std::function<void(std::span<const std::string_view>)>& use) {
+  const auto text = [](const fmt::format_int& number) { return std::string_view(number.data(), number.size()); };
+  use(std::span<const std::string_view>(
+          std::array<std::string_view, kLongWords>{
+              "MULTI", kStepWords[std::to_underlying(part.step)], text(fmt::format_int(part.lock)),
+              text(fmt::format_int(part.number)), kNeedWords[std::to_underlying(part.need)], part.coordinator.view(),
+              text(fmt::format_int(part.bytes)), text(fmt::format_int(part.clock.time_since_epoch().count())),
+              part.wants_copies ? "1" : "0", part.detail})
+          .first(part.is_about_lock() ? kLongWords : kShortWords));
 }
 
 std::optional<Part> parse_part(std::span<const std::string_view> words) {

@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -86,7 +87,8 @@ struct Part {
 
 Part::Need need_of(uint32_t command_flags);
 uint32_t flags_of(Part::Need need);
-std::vector<std::string> words_of(const Part& part);
+// The words are valid during the call.
+void with_words(const Part& part, const std::function<void(std::span<const std::string_view>)>& use);
 // Nothing: these words of MULTI are no part.
 std::optional<Part> parse_part(std::span<const std::string_view> words);
 

@@ -22,10 +22,9 @@ void Message::describe(ScriptInspector& inspector, const commands::CommandSpec& 
 }
 
 void Message::open_with(const commands::Part& part) {
-  const std::vector<std::string> words = commands::words_of(part);
   transaction = true;
   opening = part.is_about_lock() ? resp::kMultiRequest : "";
-  opening += encode(std::vector<std::string_view>(words.begin(), words.end()));
+  commands::with_words(part, [this](auto words) { append_encoded(opening, words); });
   commands += part.is_about_lock() ? 1 : 0;
 }
 
