@@ -192,8 +192,14 @@ struct CommandSpec {
 
   constexpr bool has(CommandFlag f) const { return (flags & f) != 0; }
   constexpr bool has(Trait t) const { return (traits & t) != 0; }
-  // It takes little time, never waits, and stays within its slot.
-  constexpr bool is_short() const { return plain && (has(kFast) || has(kShort)); }
+  // It is `plain`, or takes any number of keys and has only one.
+  constexpr bool is_plain_with(size_t argc) const {
+    return plain || (scope == Scope::kEachKey && std::cmp_equal(argc - 1 - shared_arguments(), key_step));
+  }
+  // It never waits, and its time grows only with its arguments.
+  constexpr bool is_short() const {
+    return plain ? has(kFast) || has(kShort) : spanning == Spanning::kByKey && has(kWrite);
+  }
   // MULTI, EXEC, DISCARD, WATCH or UNWATCH.
   constexpr bool is_about_transaction() const { return (categories & kCatTransaction) != 0; }
   constexpr bool waits_for_copies() const {

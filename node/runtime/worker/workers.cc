@@ -106,6 +106,11 @@ std::vector<store::Keyspace*> Workers::keyspaces(Database db) const {
   return out;
 }
 
+bool Workers::has_links_between_slots() const {
+  return std::ranges::any_of(workers_,
+                             [](const auto& w) { return w->databases().sum(&store::Keyspace::links_slots) != 0; });
+}
+
 uint64_t Workers::key_count() const {
   uint64_t sum = 0;
   for (const auto& w : workers_) sum += w->databases().sum(&store::Keyspace::keys);

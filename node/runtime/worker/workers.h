@@ -47,6 +47,7 @@ class Workers final : public commands::DataHost {
 
   // ---- counters; any thread ----
   std::vector<store::Keyspace*> keyspaces() const override;
+  bool has_links_between_slots() const;
   std::vector<store::Keyspace*> keyspaces(Database db) const override;
   uint64_t key_count() const override;
   uint64_t keys_in_slot(Slot slot, Database db) const override;

@@ -80,6 +80,7 @@ Target KeySurvey::target(bool writes) const {
   const bool spreads = caller_.any_keys && !query.migrate_command && (query.crosses_slots || all_slots_);
   if (spreads) {
     target.reach = all_slots_ ? commands::Reach::kAll : commands::Reach::kKeys;
+    if (all_served_ && !goes_home && !all_slots_ && !routes_.has_other_server) return target;
     target.refusal = Refusal::other(why_nowhere_whole(*query.slot));
     target.nowhere_whole = static_cast<bool>(target.refusal);
     target.spans_primaries =

@@ -1,6 +1,6 @@
 // One list of checks, in redis-server's order. Both the full admission and the fast path's condition come from it.
 //
-// A *simple* command is a CommandSpec::plain on a connection for which is_plain() holds. Each check says with applies()
+// A *simple* command has one key (CommandSpec::is_plain_with) and a plain connection. Each check says with applies()
 // whether it has anything to judge in such a command. If no check applies, the command takes the fast path. The full
 // admission asks applies() too, so a condition that is too narrow shows on both paths. All checks run for any other
 // command.
@@ -491,7 +491,7 @@ struct List {
   }
 
   static Admitted run(const Check& with, Connection& c, Dispatch& d) {
-    const bool is_simple = d.first_slot && d.spec.plain && c.is_plain();
+    const bool is_simple = d.first_slot && d.spec.is_plain_with(d.args.size()) && c.is_plain();
     Admitted result = Admitted::kPassed;
     const auto passes = [&]<class One>(const One& check) {
       if (!is_simple || One::kAlwaysRuns || check.applies(c, d.spec, *d.first_slot)) result = check.run(c, d);
@@ -511,7 +511,8 @@ using Changing = List<WriteLine, Pause, LongScript, OlderMembers, Intake, OwnSta
 
 [[gnu::flatten]] bool Admission::is_plain(const Connection& c, const Ahead::Command& known, size_t argc) const {
   const commands::CommandSpec* spec = known.spec;
-  if (!known.key || spec == nullptr || !spec->plain || !commands::arity_fits(*spec, argc) || !c.is_plain())
+  if (!known.key || spec == nullptr || !commands::arity_fits(*spec, argc) || !spec->is_plain_with(argc) ||
+      !c.is_plain())
     return false;
   return !checks::All::any_applies({worker_, node_, uses_}, c, *spec, known.key->slot);
 }

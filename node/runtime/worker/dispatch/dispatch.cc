@@ -57,6 +57,7 @@ void Dispatcher::note_use_of_data(Connection& c) {
           .readonly = c.readonly,
           .router = c.router,
           .of_router = c.of_router,
+          .wants_ages = c.wants_ages,
           .tls = c.tls,
           .ipv6 = c.ipv6,
           .listener = c.listener,

@@ -18,8 +18,9 @@ bool begins_with_hash_tag(std::string_view word) {
 
 // Most nodes have no links between slots, and there a RENAME must not wait for other partitions.
 bool may_follow_links(WorkerState& worker, const commands::CommandSpec& spec) {
-  return spec.has(commands::kUsesLinkedKeys) && allows_links_between_slots(worker.routes()) &&
-         (!spec.renames() || std::ranges::any_of(worker.node().workers.keyspaces(), &store::Keyspace::links_slots));
+  const Workers& workers = worker.node().workers;
+  return spec.has(commands::kUsesLinkedKeys) && workers.size() > 1 && allows_links_between_slots(worker.routes()) &&
+         (!spec.renames() || workers.has_links_between_slots());
 }
 
 }  // namespace
