@@ -112,10 +112,10 @@ void reply(Context& c, Names names, Combine combine) {
 }
 
 // Whether the result fits; false after the error reply. The result is measured only when all the sets together would not
-// fit. A union of many sets holds each member once more, and so does a result that is gathered first.
-bool check_room_for_result(Context& c, Names names, const Sets& sets, Combine combine, bool is_gathered) {
+// fit. The result is gathered before it is stored, and a union of many sets holds each member once more.
+bool check_room_for_result(Context& c, Names names, const Sets& sets, Combine combine) {
   if (!has_memory_limit(c)) return true;
-  const size_t copies = 1 + size_t{is_gathered} + size_t{combine == unite && sets.size() > kFewSets};
+  const size_t copies = 2 + size_t{combine == unite && sets.size() > kFewSets};
   uint64_t bound = 0;
   for (size_t i = 0; i < sets.size(); ++i) {
     const KeyRef key = c.key_named(names[i]);
@@ -127,7 +127,7 @@ bool check_room_for_result(Context& c, Names names, const Sets& sets, Combine co
   return !room.refused();
 }
 
-// These three replace the key by the result, and return its size.
+// These two replace the key by the result, and return its size.
 size_t store_integers(store::Keyspace& data, const KeyRef& key, const Sets& sets, Combine combine) {
   std::vector<int64_t> values;
   size_t sorted = 0;
@@ -144,28 +144,24 @@ size_t store_integers(store::Keyspace& data, const KeyRef& key, const Sets& sets
   return values.size();
 }
 
-size_t store_gathered(store::Keyspace& data, const KeyRef& key, const Sets& sets, Combine combine) {
-  std::vector<std::string> members;
+// The result is counted first. Tables give their members in the order of their hashes, in which a growing table would
+// have to move them many times.
+size_t store_members(store::Keyspace& data, const KeyRef& key, const Sets& sets, Combine combine) {
+  std::string bytes;
+  std::vector<uint32_t> sizes;
   for_each_text(sets, combine, [&](std::string_view member) {
-    members.emplace_back(member);
+    bytes += member;
+    sizes.push_back(static_cast<uint32_t>(member.size()));
     return true;
   });
   data.erase(key);
   SetValue result(data, key, nullptr);
-  result.reserve(members.size());
-  for (const std::string& member : members) result.add(member);
-  return members.size();
-}
-
-size_t store_directly(store::Keyspace& data, const KeyRef& key, const Sets& sets, Combine combine) {
-  data.erase(key);
-  SetValue result(data, key, nullptr);
-  if (combine == unite) result.reserve(std::ranges::max(sets, {}, &SetView::size).size());
-  for_each_text(sets, combine, [&](std::string_view member) {
-    result.add(member);
-    return true;
-  });
-  return result.size();
+  result.reserve(sizes.size());
+  for (std::string_view rest = bytes; const uint32_t size : sizes) {
+    result.add(rest.substr(0, size));
+    rest.remove_prefix(size);
+  }
+  return sizes.size();
 }
 
 // The result takes the place of whatever is at argument 1.
@@ -174,14 +170,11 @@ void store(Context& c, Combine combine, std::string_view event) {
   const Names names = c.args.subspan(2);
   const auto sets = find_sets(c, names);
   if (!sets) return;
-  // What is read must not be replaced before it was read. And a result of known size gets its final form at once.
-  const bool is_gathered = std::ranges::contains(names, key.bytes) || std::ranges::none_of(*sets, &SetView::is_table);
-  if (!check_room_for_result(c, names, *sets, combine, is_gathered)) return;
+  if (!check_room_for_result(c, names, *sets, combine)) return;
   const bool replaces = c.find_for_write(key) != nullptr;
   const auto has_integers = [](const SetView& set) { return set.intset() || set.size() == 0; };
   const bool is_of_integers = sets->size() <= kFewSets && std::ranges::all_of(*sets, has_integers);
-  const auto way = is_of_integers ? store_integers : is_gathered ? store_gathered : store_directly;
-  const size_t size = way(c.data(key), key, *sets, combine);
+  const size_t size = (is_of_integers ? store_integers : store_members)(c.data(key), key, *sets, combine);
   if (size > 0) {
     if (!replaces) c.created(key.bytes);
     c.changed(key.bytes, config::kNotifySet, event);
