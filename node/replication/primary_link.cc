@@ -252,6 +252,7 @@ bool PrimaryLink::read_some() {
   in_.commit(r.bytes);
   follower_.count_received(r.bytes);
   last_io_ = monotonic_now();
+  pacer_.note_read(last_io_, r.bytes);
   consume();
   return state_ != State::kIdle;
 }

@@ -28,6 +28,7 @@
 #include "node/net/poller.h"
 #include "node/net/psync.h"
 #include "node/net/stream.h"
+#include "node/replication/read_pacer.h"
 #include "node/replication/stall_watch.h"
 #include "node/replication/transfer.h"
 #include "node/resp/buffer.h"
@@ -77,6 +78,8 @@ class PrimaryLink final : public EventHandler {
   void end_session(uint64_t client_id);
   // What is waiting for room in workers' queues, or in the AOF.
   bool has_undelivered() const { return !reading_ || dealer_.has_undelivered(); }
+  // See ReadPacer.
+  bool begins_pause() { return pacer_.begins_pause() && state_ == State::kOnline; }
 
  private:
   // The input keeps so much memory after a long command, and one read takes no more.
@@ -162,6 +165,7 @@ class PrimaryLink final : public EventHandler {
   int64_t requested_at_ = -1;  // the offset of the last request for an acknowledgement
   Instant last_ack_{};
   StallWatch stall_watch_;
+  ReadPacer pacer_;
 
   // For CLIENT LIST; as in Redis a partial resynchronisation goes on as the same client.
   uint64_t client_id_ = 0;

@@ -86,6 +86,7 @@ void PrimaryLink::acknowledge(Instant now) {
   // After the offset was read: a worker tells of a failure before it tells of its progress.
   if (follower_.has_diverged()) return back_off(follower_.divergence());
   const bool requested = applier_.acknowledgement_requested();
+  if (requested || thread_.node.view()->primary_keeps_roster()) pacer_.note_waiter(now);
   const int64_t in_file = std::min(follower_.in_file(), applied);
   // A request may be that of a WAITAOF, which waits for the sync behind it.
   const bool synced_since = in_file > acknowledged_in_file_ && acknowledged_in_file_ < requested_at_;

@@ -96,8 +96,10 @@ void Replication::run() {
     // A wait for the workers may have taken the wake-up of something posted.
     const bool news = node_.replication_log().committed() > feeder_.fed() || has_posted();
     const bool undelivered = link() && link()->has_undelivered();  // a worker may be busy with a script for any time
+    const bool pauses = link() && link()->begins_pause() && !news;
     turn.unlock();
-    Millis wait = news ? Millis(0) : undelivered ? Millis(1) : kTurn;
+    if (pauses) pause();
+    Millis wait = news || pauses ? Millis(0) : undelivered ? Millis(1) : kTurn;
     if (is_memory_short()) wait = std::min(wait, kTurnAtMemoryLimit);
     if (const auto due = waiters_.next_deadline()) {
       wait = std::clamp(std::chrono::ceil<Millis>(*due - monotonic_now()), Millis(0), wait);
@@ -128,6 +130,16 @@ void Replication::run() {
     feeder_.reap();
     answer_waiters(now);
   }
+}
+
+void Replication::pause() {
+  is_pausing_.store(true);
+  wakeup_.wait(ReadPacer::kPause);
+  is_pausing_.store(false);
+}
+
+void Replication::end_pause() {
+  if (is_pausing_.load()) wakeup_.notify();
 }
 
 void Replication::end_session(uint64_t client_id) {

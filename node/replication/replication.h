@@ -77,6 +77,8 @@ class Replication {
   void log_grew();
   // The view has news for this thread.
   void look_at_view() { wakeup_.notify(); }
+  // Somebody asks how far this replica is, so it reads what has collected (read_pacer.h).
+  void end_pause();
   // See dataset::Host.
   void request_cut(std::function<void()> work);
 
@@ -106,6 +108,7 @@ class Replication {
  private:
   PrimaryLink* link() const { return follower_.link(); }
   void run();
+  void pause();
   void post(std::function<void()> work);
   bool has_posted();
   void take_posted();
@@ -127,6 +130,7 @@ class Replication {
   std::thread thread_;
   std::atomic<bool> stopping_{false};
   std::atomic<bool> sleeping_{false};
+  std::atomic<bool> is_pausing_{false};
 
   std::mutex mutex_;
   std::vector<std::function<void()>> posted_;

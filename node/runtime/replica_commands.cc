@@ -84,6 +84,7 @@ bool ReplicaCommands::may_have_taken(uint32_t receipt, Millis within) const {
 
 commands::ReplicationStatus ReplicaCommands::replication_status() const {
   if (current_worker != nullptr) current_worker->append_finished_units();
+  node_.replication().end_pause();
   return node_.replication().status();
 }
 
