@@ -14,6 +14,11 @@ class Relaxed {
   void set(T value) { value_.store(value, std::memory_order_relaxed); }
   void add(T delta) { set(static_cast<T>(get() + delta)); }
   void subtract(T delta) { set(static_cast<T>(get() - delta)); }
+  // For several writers: it never lowers the value.
+  void raise_to(T value) {
+    for (T known = get(); known < value && !value_.compare_exchange_weak(known, value, std::memory_order_relaxed);) {
+    }
+  }
 
  private:
   std::atomic<T> value_{};

@@ -21,9 +21,14 @@ class CommitTimes {
  public:
   // An owner does not tell of older commits.
   static constexpr Micros kOldestTold = std::chrono::seconds(10);
+  // The time of any slot's last write is noted so far ahead. The workers then mostly read that word.
+  static constexpr Micros kLead{20};
 
   // Before any read can see the write.
-  void note_write(Slot slot, Instant now) { of_slot_[slot.value].set(now); }
+  void note_write(Slot slot, Instant now) {
+    of_slot_[slot.value].set(now);
+    if (of_any_.get() < now) of_any_.raise_to(now + kLead);
+  }
   // Before the lock ends.
   void note_commit(std::span<const Slot> slots, Instant now) {
     for (const Slot slot : slots) note_write(slot, now);
@@ -32,20 +37,16 @@ class CommitTimes {
   void note_new_slots(Instant now) { of_all_.set(now); }
 
   // The age of the slot's youngest write, and kOldestTold at most.
-  Micros age_of(Slot slot, Instant now) const {
-    const Instant youngest = std::max(of_all_.get(), of_slot_[slot.value].get());
-    return std::clamp(std::chrono::floor<Micros>(now - youngest), Micros(0), kOldestTold);
-  }
+  Micros age_of(Slot slot, Instant now) const { return age_since(of_slot_[slot.value].get(), now); }
   // The same for the slots of these keys. Returns nullopt from kOldestTold on.
   std::optional<Micros> age_for(std::span<const std::string_view> keys, Instant now) const {
     Micros age = kOldestTold;
     for (const std::string_view key : keys) age = std::min(age, age_of(key_slot(key), now));
     return age < kOldestTold ? std::optional(age) : std::nullopt;
   }
-  // The same for all slots. Writers share no further word, so this looks at each slot.
+  // The same for all slots. It may be too young by kLead.
   std::optional<Micros> age_of_all(Instant now) const {
-    Micros age = kOldestTold;
-    for (Slot slot; slot.value < kSlotCount; ++slot.value) age = std::min(age, age_of(slot, now));
+    const Micros age = age_since(of_any_.get(), now);
     return age < kOldestTold ? std::optional(age) : std::nullopt;
   }
 
@@ -57,6 +58,11 @@ class CommitTimes {
   static Instant unchanged_since(Micros age, Instant received) { return received - (age * 4 / 5); }
 
  private:
+  Micros age_since(Instant write, Instant now) const {
+    return std::clamp(std::chrono::floor<Micros>(now - std::max(of_all_.get(), write)), Micros(0), kOldestTold);
+  }
+
+  Relaxed<Instant> of_any_;
   Relaxed<Instant> of_all_;
   std::array<Relaxed<Instant>, kSlotCount> of_slot_;
 };

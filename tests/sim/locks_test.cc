@@ -97,7 +97,8 @@ TEST(CommitTimes, OnlyACommitWithinTheReadCounts) {
   times->note_commit(std::array{key_slot("b")}, commit);
   EXPECT_EQ(times->age_for(keys, commit + Millis(5)), Millis(5));
   EXPECT_EQ(times->age_for(std::span(keys).first(1), commit + Millis(5)), std::nullopt);
-  EXPECT_EQ(times->age_of_all(commit + Millis(5)), Millis(5));
+  times->note_write(key_slot("c"), commit - Millis(1));
+  EXPECT_EQ(times->age_of_all(commit + Millis(5)), Millis(5) - CommitTimes::kLead);
   EXPECT_EQ(CommitTimes::unchanged_since(Millis(5), commit + Millis(5)), commit + Millis(1));
   times->note_new_slots(commit + Millis(4));
   EXPECT_EQ(times->age_for(std::span(keys).first(1), commit + Millis(5)), Millis(1));
