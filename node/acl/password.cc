@@ -2,16 +2,20 @@
 #include "node/acl/password.h"
 
 #include <openssl/crypto.h>
+#include <openssl/evp.h>
 #include <openssl/sha.h>
 
 #include <algorithm>
+#include <new>
 
 namespace guccho::acl {
 
 std::string hash_password(std::string_view password) {
   constexpr char kDigits[] = "0123456789abcdef";
   unsigned char digest[SHA256_DIGEST_LENGTH];
-  SHA256(reinterpret_cast<const unsigned char*>(password.data()), password.size(), digest);
+  // SHA256() would look the algorithm up for each login.
+  static const EVP_MD* const algorithm = EVP_MD_fetch(nullptr, "SHA256", nullptr);
+  if (EVP_Digest(password.data(), password.size(), digest, nullptr, algorithm, nullptr) != 1) throw std::bad_alloc();
   std::string out;
   out.reserve(2 * sizeof digest);
   for (const unsigned char byte : digest) {

@@ -85,9 +85,8 @@ void Listener::accepted(const net::Accepted& peer) {
   auto stream = std::make_shared<net::Stream>(accept_client(peer.fd, kind_.kind, *config, node_));
   Worker& worker = node_.workers.at(next_worker_);
   next_worker_ = static_cast<uint16_t>((next_worker_ + 1) % node_.workers.size());
-  auto adopt = [&worker, stream, peer, router = is_router(kind_.kind), outside = outside_port_ != 0,
-                role = kind_.role] { worker.clients().adopt(std::move(*stream), peer, router, outside, role); };
-  worker.post(std::move(adopt), Mailbox::Order::kBesideScript);
+  worker.take_client([&worker, stream, peer, router = is_router(kind_.kind), outside = outside_port_ != 0,
+                      role = kind_.role] { worker.clients().adopt(std::move(*stream), peer, router, outside, role); });
 }
 
 }  // namespace guccho::runtime

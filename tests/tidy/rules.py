@@ -138,8 +138,8 @@ IMPURE_BASE_HEADERS = ["node/base/clock.h", "node/base/descriptor.h", "node/base
                        "node/base/memory_limit.h", "node/base/memory_reservation.h", "node/base/wakeup.h"]
 
 # Libraries that only compute.
-PURE_LIBRARIES = ("fmt/", "openssl/crypto.h", "openssl/sha.h", "nlohmann/", "yaml-cpp/", "re2/", "simdjson.h", "xxhash.h",
-                  "libstemmer.h", "utf8proc.h", "hwy/", "experimental/propagate_const", "absl/time/time.h")
+PURE_LIBRARIES = ("fmt/", "openssl/crypto.h", "openssl/evp.h", "openssl/sha.h", "nlohmann/", "yaml-cpp/", "re2/", "simdjson.h",
+                  "xxhash.h", "libstemmer.h", "utf8proc.h", "hwy/", "experimental/propagate_const", "absl/time/time.h")
 
 # Standard headers that a pure folder does not include. Every other header that is not of the C++ standard library is
 # refused; <cstdio> is allowed for snprintf, and what it has for files is among the words below.

@@ -51,6 +51,13 @@ bool Worker::apply_in_borrowed_turn(dataset::Batch& batch) {
   return true;
 }
 
+void Worker::take_client(std::function<void()> adopt) {
+  const std::unique_lock borrowed = begin_borrowed_turn();
+  if (!borrowed) return post(std::move(adopt), Mailbox::Order::kBesideScript);
+  adopt();
+  end_borrowed_turn(clock_.command_start);
+}
+
 void Worker::send_released_replies(size_t& connections_left) {
   if (!output_.take_released()) return;
   const std::unique_lock borrowed = begin_borrowed_turn();

@@ -87,6 +87,8 @@ class Worker final : public WorkerState, public migration::Worker, public datase
   uint64_t applied_batches() const override { return applied_batches_.load(std::memory_order_acquire); }
   // The AOF or a replica has more of the log. The caller itself may write to so many connections, which are deducted.
   void send_released_replies(size_t& connections_left);
+  // `adopt` gives the worker a new connection. It may run later.
+  void take_client(std::function<void()> adopt);
 
   // ---- this worker's thread, a borrower of its sleep lock, or anybody inside the exclusive section ----
   UnixMillis now() const override { return clock_.now; }
