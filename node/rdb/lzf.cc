@@ -55,6 +55,8 @@ size_t run_length(const char* before, const char* here, size_t left) {
   constexpr size_t kUnrolled = 19;
   const size_t most = std::clamp(left - 2, left >= kUnrolled ? kUnrolled : kShortestRun, kLongestRun);
   size_t length = kShortestRun;
+  // Lists of similar elements have many shortest runs. After this branch, the processor goes on without the length.
+  if (length < most && before[length] != here[length]) return length;
   for (; length + sizeof(uint64_t) <= most; length += sizeof(uint64_t)) {
     if (const uint64_t different = load<uint64_t>(before + length) ^ load<uint64_t>(here + length); different != 0)
       return length + (static_cast<size_t>(std::countr_zero(different)) / 8);
