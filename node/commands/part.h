@@ -60,6 +60,8 @@ struct Part {
   static constexpr std::string_view kShared = "shared";
   // Ends the detail of kAsk. The answer "committed" is then the reply to kDecideAtOnce, if there was one.
   static constexpr std::string_view kWithReplies = "replies";
+  // Of kFinish: nobody waits for the reply, so it may leave with the link's next one.
+  static constexpr std::string_view kUnhurried = "unhurried";
 
   Step step = Step::kNone;
   Need need = Need::kRead;

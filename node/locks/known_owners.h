@@ -51,10 +51,10 @@ class KnownOwners {
     slots_ = (slots_ * kKept) + static_cast<double>(slots);
     conflicts_ = (conflicts_ * kKept) + (met_conflict ? 1 : 0);
   }
-  // A conflict wastes the other owners' prepares, so two rounds pay only while conflicts are rare.
-  bool favours_at_once(size_t slots) const { return chance_of_conflict(slots) < 0.25; }
+  // Two rounds take five messages for three owners, and the locked way nine. A conflict wastes about four.
+  bool favours_at_once(size_t slots) const { return chance_of_conflict(slots) < 0.6; }
   // Whether to wait at one owner after the other without a try. Some tries still go, and keep the figures current.
-  bool skips_try(size_t slots) { return chance_of_conflict(slots) > 0.5 && ++skips_ % 8 != 0; }
+  bool skips_try(size_t slots) { return chance_of_conflict(slots) > 0.7 && ++skips_ % 8 != 0; }
 
  private:
   double chance_of_conflict(size_t slots) const {

@@ -1,5 +1,7 @@
 """A transaction that knows all its commands commits in two rounds, and has its reply before the finish."""
 
+import time
+
 from integration.lib import resp
 from integration.lib.router import RouterCase
 from integration.lib.slots import slot_of
@@ -51,6 +53,25 @@ class TwoRounds(RouterCase):
             for n in range(20):
                 self.assertEqual(self.client.pipeline([("MSET", B, n, C, n), ("WAIT", 1, 0)]), ["OK", 1])
                 self.assertEqual(reader.call("GET", B), str(n).encode())
+
+    def test_the_reply_to_a_finish_leaves_with_the_next_one(self):
+        self.begin(hz=1)
+
+        def sends_once_for_each_commit():
+            """The pauses make each finish travel alone. A slow machine adds the replies to the decider's questions."""
+            before = int(self.second.info("stats")["total_writes_processed"])
+            for n in range(50):
+                self.client.call("MSET", B, n, C, n)
+                time.sleep(0.003)
+            return int(self.second.info("stats")["total_writes_processed"]) - before < 75
+        until(sends_once_for_each_commit, 30, "the owner keeps its replies to the finishes")
+
+    def test_a_command_that_waits_for_the_finish_does_not_wait_for_the_owners_timer(self):
+        self.begin(hz=1)
+        began = time.monotonic()
+        for n in range(40):
+            self.assertEqual([self.client.call("MSET", B, n, C, n), self.client.call("WAIT", 0, 0)], ["OK", 0])
+        self.assertLess(time.monotonic() - began, 20)
 
     def decide(self, lock, grant):
         detail = f"1 {slot_of(B)} {grant[6]} {grant[0]} "

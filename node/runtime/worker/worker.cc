@@ -295,6 +295,7 @@ void Worker::periodic() {
   partition_.needs_keeper.store(true);
   node_.host.watch_files();
   router_->step();
+  output_.release_unhurried();
   release_paused();
   held_.rest();
   memory_upkeep_.look_after_clients(once_a_second);

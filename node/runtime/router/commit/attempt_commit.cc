@@ -121,9 +121,12 @@ Steps Attempt::tell_decision(const Commit& course) {
       continue;
     }
     const Part::Step step = is_committed ? Part::Step::kFinish : Part::Step::kUnlock;
-    Call& call = calls.emplace_back(step_at_owner(owner.slots.front(), locks.part_for(owner, step, Part::Need::kKeep)));
+    Part part = locks.part_for(owner, step, Part::Need::kKeep);
+    const bool is_unhurried = is_committed && answers_first && owner.node != job.view().self().id;
+    if (is_unhurried) part.detail = Part::kUnhurried;
+    Call& call = calls.emplace_back(step_at_owner(owner.slots.front(), part));
     call.kind = pending_kind_;  // the next commit follows on this link
-    call.message.may_be_delayed = is_committed && answers_first && owner.node != job.view().self().id;
+    call.message.may_be_delayed = is_unhurried;
   }
   if (calls.empty()) co_return;
   if (is_committed && answers_first)

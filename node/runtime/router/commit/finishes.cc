@@ -25,8 +25,7 @@ Steps Finishes::deliver(Job& job, std::vector<Call> calls, std::vector<uint64_t>
 }
 
 Steps Finishes::await(Job& job) const {
-  job.upstreams.end_delays();
-  while (are_open_for(job.client->id)) co_await job.sleep();
+  for (; are_open_for(job.client->id); co_await job.sleep()) job.upstreams.end_delays();
   job.answer("");
 }
 

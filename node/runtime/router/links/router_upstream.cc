@@ -157,8 +157,13 @@ void Upstream::send(const Message& message, bool asking, Instant deadline, Sende
   const size_t replies_before = loads + message.write_to(out_, asking);
   requests_ += replies_before + 1;
   under_way_.push_back({&sender, ticket, sent_ + out_.size(), deadline, replies_before, names_scripts, message.marks,
-                        message.kept ? requests_ : 0, waited_});
-  message.may_be_delayed ? pool_.delay(*this) : flush_later();
+                        message.kept ? requests_ : 0, waited_, message.may_be_delayed});
+  // A finish that waits in vain costs a wake-up, and keeps its slots locked. So it waits only if the last one was soon
+  // followed by the message of a later turn.
+  if (delayable_at_ && pool_.now() > *delayable_at_)
+    delays_pay_ = pool_.now() - *std::exchange(delayable_at_, {}) < Upstreams::kLeastDelay;
+  if (message.may_be_delayed) delayable_at_ = pool_.now();
+  message.may_be_delayed && delays_pay_ ? pool_.delay(*this) : flush_later();
 }
 
 void Upstream::tell(std::string_view request) {
@@ -166,6 +171,10 @@ void Upstream::tell(std::string_view request) {
   ++requests_;
   if (!listener_) under_way_.emplace_back();
   flush_later();
+}
+
+void Upstream::hurry() {
+  if (!under_way_.empty() && under_way_.back().is_delayed) tell(encode({"PING"}));
 }
 
 void Upstream::flush_later() {

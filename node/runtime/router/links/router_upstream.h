@@ -99,6 +99,8 @@ class Upstream final : public EventHandler {
   void send(const Message& message, bool asking, Instant deadline, Sender& sender, uint64_t ticket);
   // One command whose reply nobody needs.
   void tell(std::string_view request);
+  // A node keeps its reply to a delayed message until it has a further one.
+  void hurry();
   // From now on all that comes behind the greeting goes there, and only tell() may be used.
   void listen(std::function<void(std::string_view)> listener) { listener_ = std::move(listener); }
   // At the end of this turn.
@@ -133,6 +135,7 @@ class Upstream final : public EventHandler {
     resp::Marks marks = 0;
     uint64_t kept_number = 0;  // of its last request; 0: its outcome is not kept
     uint64_t waited = 0;       // the link's waited_ when it was sent
+    bool is_delayed = false;
   };
 
   bool connect_to_self();
@@ -167,6 +170,8 @@ class Upstream final : public EventHandler {
   net::Stream stream_;
   bool watching_writes_ = false;
   bool in_dirty_list_ = false;
+  std::optional<Instant> delayable_at_;  // the time of the last Message::may_be_delayed, until a later turn sends
+  bool delays_pay_ = true;
   bool hangs_up_ = false;
   bool ends_when_idle_ = false;
   // Under a memory limit, of the reply that is arriving: the size that has room, and since when it waits for more.

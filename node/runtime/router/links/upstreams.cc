@@ -94,9 +94,12 @@ Instant Upstreams::now() {
 
 // An idle worker's next turn comes after a millisecond.
 void Upstreams::delay(Upstream& upstream) {
-  constexpr Micros kLeastDelay{500};
   if (delayed_.empty()) delayed_until_ = now() + kLeastDelay;
   if (!std::ranges::contains(delayed_, &upstream)) delayed_.push_back(&upstream);
+}
+
+void Upstreams::end_delays() {
+  for (const auto& [key, upstream] : shared_) upstream->hurry();
 }
 
 bool Upstreams::flush() {

@@ -40,6 +40,7 @@ class Upstreams {
   // So many connections are kept for the next leases. Further ones are kept for kIdleTime, while memory is not short.
   static constexpr size_t kAlwaysKept = 64;
   static constexpr Millis kIdleTime{10'000};
+  static constexpr Micros kLeastDelay{500};
 
   struct Uses {
     MemoryGate& memory_gate;
@@ -76,7 +77,8 @@ class Upstreams {
   // The link's bytes leave with the next message to its node, or after about a millisecond. It must be a shared one.
   void delay(Upstream& upstream);
   bool has_delays() const { return !delayed_.empty(); }
-  void end_delays() { delayed_until_ = {}; }
+  // Those bytes leave now, and their nodes answer at once.
+  void end_delays();
   // False: nothing was to be sent.
   bool flush();
   // Outside of the connections' own calls, and after flush().

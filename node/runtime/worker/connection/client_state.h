@@ -65,7 +65,10 @@ struct ClientState : commands::Session {
     bool keeps_read = false;  // an empty request came before it
   };
   Numbering numbering;
-  bool has_broken_chain = false;  // of a router's link: see resp::kFollowsInChain
+  // Of a router's link: so many bytes at the front of the output answer steps with Part::kUnhurried.
+  size_t unhurried_bytes = 0;
+  bool is_only_unhurried = false;  // the output before the open transaction
+  bool has_broken_chain = false;   // of a router's link: see resp::kFollowsInChain
 
   // Bookkeeping of the router.
   struct Routed {

@@ -53,6 +53,7 @@ void OutputGate::flush() {
       continue;
     }
     c->in_flush_list = false;
+    if (c->unhurried_bytes != 0 && keeps_unhurried(*c)) continue;
     if (c->routed.in_pipeline != 0 && c->durability.waiting == 0) c->routed.flushed_at = worker_.now();
     // The limit holds for a large reply even if the socket would take all of it. As in Redis, a small one always
     // leaves.
@@ -76,6 +77,19 @@ void OutputGate::flush() {
   const bool has_news = aof_.version() != aof_version_ || members_.released() != released_ ||
                         (has_awaited_writes() && has_released(awaited_position_));
   if (has_news && take_released()) worker_.wake();
+}
+
+bool OutputGate::keeps_unhurried(Connection& c) {
+  if (c.unhurried_bytes != c.replies.ready().size() || c.closing()) c.unhurried_bytes = 0;
+  if (c.unhurried_bytes != 0 && !std::ranges::contains(unhurried_, c.id)) unhurried_.push_back(c.id);
+  return c.unhurried_bytes != 0;
+}
+
+void OutputGate::release_unhurried() {
+  for (const uint64_t id : std::exchange(unhurried_, {})) {
+    Connection* c = uses_.connections.find(id);
+    if (c != nullptr && std::exchange(c->unhurried_bytes, 0) != 0) uses_.connections.schedule(*c);
+  }
 }
 
 // The end of the stream leaves in the packet of the last reply. So a client that looks at its connection before the

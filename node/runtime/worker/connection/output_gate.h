@@ -38,6 +38,8 @@ class OutputGate {
   void flush();
   // Whether the connection's output may leave in the middle of this turn, since flush() would wait for nothing.
   bool is_open_for(Connection& c);
+  // At each timer: the replies leave that have waited for a later one (ClientState::unhurried_bytes).
+  void release_unhurried();
   // The worker ends: all output leaves that the sockets take.
   void flush_for_exit();
 
@@ -62,6 +64,7 @@ class OutputGate {
   size_t waiting_connections() const { return waiters_.size(); }
 
  private:
+  bool keeps_unhurried(Connection& c);
   void withhold();
   void schedule_waiters();
   void end_doubtful_connections();
@@ -89,7 +92,8 @@ class OutputGate {
   NodeState& node_ = worker_.node();
   const Uses uses_;
   std::vector<Connection*>& flush_list_ = uses_.connections.scheduled();
-  std::vector<Connection*> later_;  // scratch
+  std::vector<Connection*> later_;   // scratch
+  std::vector<uint64_t> unhurried_;  // connections
 
   bool fenced_ = false;
   std::vector<uint64_t> withheld_;         // connections; may repeat

@@ -145,6 +145,7 @@ void Transactions::run_command(Connection& c, const Dispatch& d) {
     const std::optional<commands::Part> part = commands::parse_part(args);
     if (c.transaction.active && !(part && part->is_about_lock()))
       return fail_command(worker_, c, spec, "ERR MULTI calls can not be nested");
+    if (!c.transaction.active) c.is_only_unhurried = c.replies.ready().size() == c.unhurried_bytes;
     if (part) {
       if (part->step != commands::Part::Step::kCheck) end_transaction(c);
       c.transaction.part = *part;
@@ -252,6 +253,8 @@ void Transactions::run_exec(Connection& c, std::span<const std::string_view> arg
     c.transaction.watched_keys = std::move(job->watched);
   } else if (std::exchange(worker_.running().is_handed_back, false)) {
     uses_.router->take_exec(c, std::move(job), {.slot = target.slot, .spans_primaries = true}, false);
+  } else if (c.is_only_unhurried && job->part.detail == commands::Part::kUnhurried) {
+    c.unhurried_bytes = c.replies.ready().size();
   }
 }
 
