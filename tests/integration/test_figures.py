@@ -193,6 +193,12 @@ class Figures(Case):
         for slot in (0, 6000):
             server.call("CLUSTER", "SETSLOT", slot, "STABLE")
 
+        def publish_to_both_workers():
+            for _ in range(2):
+                self.client(server.port, ("SUBSCRIBE", "z"))
+            server.call("PUBLISH", "z", 1)
+        self.moves(server, "handover_batches", meanwhile=publish_to_both_workers)
+
     def limits(self, cluster):
         server, big = cluster.servers[0], os.urandom(16 << 20)
         server.call("SET", "b", big)
