@@ -1,7 +1,8 @@
 // When a replica lets its primary's stream collect in the kernel. Pure.
 //
 // A wake-up costs both nodes more than a few writes do. So a replica that gets a dense stream of short pieces pauses
-// between its reads, unless a client may be waiting for it. What the kernel has received survives the primary.
+// between its reads, unless a client may be waiting for the replica. If the primary dies during a pause, the replica
+// still reads the bytes from its own socket.
 #pragma once
 
 #include <cstddef>
