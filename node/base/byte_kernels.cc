@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <bit>
 #include <cstring>
+#include <utility>
 
 #include "node/base/crc.h"
 #include "node/base/prefetch.h"
@@ -290,28 +291,46 @@ constexpr uint64_t power_of_x(size_t n) {
   return power;
 }
 
-// A block is multiplied by x^512 and added to the next one, which leaves the remainder as it is. See Gopal et al.,
-// "Fast CRC Computation for Generic Polynomials Using PCLMULQDQ Instruction", 2009.
+using CrcSum = hn::Vec128<uint64_t>;
+
+// Adds `sum` to the block that begins `kDistance` bytes behind its own. The factor keeps the remainder as it is.
+template <size_t kDistance>
+HWY_INLINE CrcSum fold_into(CrcSum sum, CrcSum block) {
+  // A product of two reflected numbers has one more factor x.
+  static constexpr std::array kFactors = {power_of_x((8 * kDistance) + 63), power_of_x((8 * kDistance) - 1)};
+  const CrcSum factors = hn::LoadU(hn::Full128<uint64_t>(), kFactors.data());
+  return hn::Xor(hn::Xor(hn::CLMulLower(sum, factors), hn::CLMulUpper(sum, factors)), block);
+}
+
+// See Gopal et al., "Fast CRC Computation for Generic Polynomials Using PCLMULQDQ Instruction", 2009.
 [[maybe_unused]] ByteKernels::CrcBlock fold_for_crc64(uint64_t crc, std::string_view bytes) {
   constexpr size_t kBlock = sizeof(ByteKernels::CrcBlock);
-  // A product of two reflected numbers has one more factor x.
-  static constexpr std::array kFactors = {power_of_x((8 * kBlock) + 63), power_of_x((8 * kBlock) - 1)};
-  const hn::Full128<uint64_t> longs;
-  const auto factors = hn::LoadU(longs, kFactors.data());
-  const std::array<uint64_t, 2> start = {crc, 0};
-  std::array<hn::Vec128<uint64_t>, kBlock / 16> sums{};
-  for (size_t i = 0; i < sums.size(); ++i) sums[i] = hn::BitCast(longs, load(&bytes[i * 16], kBytes16));
-  sums[0] = hn::Xor(sums[0], hn::LoadU(longs, start.data()));
-  for (size_t at = kBlock; at < bytes.size(); at += kBlock) {
+  constexpr size_t kSums = 4;  // their multiplications overlap
+  const auto block_at = [](const char* at) { return hn::BitCast(hn::Full128<uint64_t>(), load(at, kBytes16)); };
+  // Zero bytes in front change nothing, and make the rest whole blocks.
+  const size_t padding = kBlock - (bytes.size() % kBlock);
+  std::array<char, 3 * kBlock> head{};
+  std::memcpy(&head[padding], bytes.data(), 2 * kBlock);
+  uint64_t first_word = 0;
+  std::memcpy(&first_word, bytes.data(), sizeof first_word);
+  first_word ^= crc;
+  std::memcpy(&head[padding], &first_word, sizeof first_word);
+  CrcSum sum = fold_into<kBlock>(block_at(head.data()), block_at(&head[kBlock]));
+  const char* at = bytes.data() + (2 * kBlock) - padding;
+  const char* const end = bytes.data() + bytes.size();
+  if (std::cmp_greater_equal(end - at, 2 * kSums * kBlock)) {
+    std::array<CrcSum, kSums> sums = {sum};
+    for (size_t i = 1; i < kSums; ++i, at += kBlock) sums[i] = block_at(at);
+    for (; std::cmp_greater_equal(end - at, kSums * kBlock); at += kSums * kBlock) {
 #pragma GCC unroll 4
-    for (size_t i = 0; i < sums.size(); ++i) {
-      const auto product = hn::Xor(hn::CLMulLower(sums[i], factors), hn::CLMulUpper(sums[i], factors));
-      sums[i] = hn::Xor(product, hn::BitCast(longs, load(&bytes[at + (i * 16)], kBytes16)));
+      for (size_t i = 0; i < kSums; ++i) sums[i] = fold_into<kSums * kBlock>(sums[i], block_at(at + (i * kBlock)));
     }
+    sum = sums[0];
+    for (size_t i = 1; i < kSums; ++i) sum = fold_into<kBlock>(sum, sums[i]);
   }
+  for (; at != end; at += kBlock) sum = fold_into<kBlock>(sum, block_at(at));
   ByteKernels::CrcBlock block{};
-  for (size_t i = 0; i < sums.size(); ++i)
-    hn::StoreU(hn::BitCast(kBytes16, sums[i]), kBytes16, reinterpret_cast<uint8_t*>(&block[i * 16]));
+  hn::StoreU(hn::BitCast(kBytes16, sum), kBytes16, reinterpret_cast<uint8_t*>(block.data()));
   return block;
 }
 

@@ -4,6 +4,7 @@
 #include <array>
 #include <bit>
 #include <cstring>
+#include <utility>
 
 #include "node/base/byte_kernels.h"
 
@@ -78,12 +79,10 @@ uint16_t crc16(std::string_view bytes) {
 }
 
 uint64_t crc64(uint64_t crc, std::string_view bytes) {
-  constexpr size_t kBlock = sizeof(ByteKernels::CrcBlock);
-  if (bytes.size() >= 2 * kBlock && byte_kernels().fold_for_crc64 != nullptr) {
-    const size_t whole = bytes.size() / kBlock * kBlock;
-    const ByteKernels::CrcBlock folded = byte_kernels().fold_for_crc64(crc, bytes.substr(0, whole));
-    crc = crc64(0, {folded.data(), kBlock});
-    bytes.remove_prefix(whole);
+  ByteKernels::CrcBlock folded;
+  if (bytes.size() >= 3 * folded.size() && byte_kernels().fold_for_crc64 != nullptr) {
+    folded = byte_kernels().fold_for_crc64(std::exchange(crc, 0), bytes);
+    bytes = {folded.data(), folded.size()};
   }
   const char* p = bytes.data();
   size_t n = bytes.size();

@@ -24,14 +24,14 @@ bool repeats_a_name(const Elements& elements, Name name = {}) {
 // The names are the first of every `every` elements of a valid listpack.
 inline bool has_distinct_names(std::string_view listpack, size_t every) {
   const store::Listpack pack(listpack);
-  std::vector<store::IntText> texts(pack.count() / every);
-  std::vector<std::string_view> names;
-  names.reserve(texts.size());
-  for (size_t at = pack.first(); at != store::Listpack::kEnd;) {
-    names.push_back(pack.get(at).text(texts[names.size()]));
-    at = pack.skip(at, every);
+  store::IntText text;
+  store::IntText earlier_text;
+  const auto name_at = [&](size_t at) { return pack.get(at).text(earlier_text); };
+  store::DistinctNames names(pack.count() / every);
+  for (size_t at = pack.first(); at != store::Listpack::kEnd; at = pack.skip(at, every)) {
+    if (names.place_of(pack.get(at).text(text), at, name_at) != at) return false;
   }
-  return !repeats_a_name(names);
+  return true;
 }
 
 inline void give_each(std::string_view listpack, ElementSink& sink) {

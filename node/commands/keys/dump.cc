@@ -82,13 +82,16 @@ std::optional<Expiry> read_ttl(Context& c, bool absolute) {
 
 // As it was sent, but for the time, which becomes absolute, and for the payload of a newer server.
 void replicate_restore(Context& c, const RestoreOptions& o, std::optional<UnixMillis> when) {
+  const bool is_relative = when && !o.absolute;
+  const bool is_newer = rdb::is_newer(c.arg(3)) && !c.caller.from_primary;
+  if (!is_relative && !is_newer) return;
   std::vector<std::string_view> request(c.args.begin(), c.args.end());
   std::string time;
-  if (when && !o.absolute) {
+  if (is_relative) {
     request[2] = time = std::to_string(when->time_since_epoch().count());
     request.emplace_back("ABSTTL");
   }
-  if (rdb::is_newer(c.arg(3)) && !c.caller.from_primary) {
+  if (is_newer) {
     const store::Entry* entry = c.data().find(c.key(1));
     if (entry == nullptr) return c.replicate_as({"DEL", c.arg(1)});
     return commands_of(entry->type()).replicate_restored(c, request, *entry);
