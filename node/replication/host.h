@@ -49,6 +49,9 @@ class Host : public virtual dataset::Host {
   // As run_exclusively(), but returns at once.
   virtual void request_section(std::function<void()> work) = 0;
 
+  // Grows with each key that a command reads.
+  virtual uint64_t lookups() const = 0;
+
   // ---- the data files ----
 
   // Before the first byte under this ID is appended. The marks of the files also take the log's history.

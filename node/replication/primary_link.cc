@@ -253,6 +253,7 @@ bool PrimaryLink::read_some() {
   follower_.count_received(r.bytes);
   last_io_ = monotonic_now();
   pacer_.note_read(last_io_, r.bytes);
+  pacer_.note_lookups(thread_.node.lookups());
   consume();
   return state_ != State::kIdle;
 }

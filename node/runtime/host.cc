@@ -160,6 +160,13 @@ void Host::members_advanced() {
   state_.workers.send_released_replies();
 }
 
+uint64_t Host::lookups() const {
+  uint64_t count = 0;
+  for (const auto& worker : state_.workers.all())
+    count += worker->stats().keyspace_hits.value() + worker->stats().keyspace_misses.value();
+  return count;
+}
+
 // After the longest wait, the stream goes on up to the ceiling: its own deletions may be what frees memory.
 bool Host::must_pause_stream() const {
   const Pressure pressure = memory_pressure();

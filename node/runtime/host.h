@@ -94,6 +94,7 @@ class Host final : public migration::Host, public replication::Host, public pers
   void update_checkpoints(std::string_view notes) override;
   void timeline_changed(const std::string& id) override;
   void aof_advanced() override;
+  uint64_t lookups() const override;
   bool must_pause_stream() const override;
   void keep_boot(uint64_t boot) override;
   bool erase_kept_boot() override;

@@ -21,11 +21,11 @@ struct PacedStream {
 TEST(ReadPacer, PausesOnlyWhileShortPiecesFollowEachOther) {
   PacedStream stream;
   EXPECT_FALSE(stream.pauses_after(1s));
-  EXPECT_FALSE(stream.pauses_after(800us)) << "a pause would save no wake-up";
+  EXPECT_FALSE(stream.pauses_after(3ms)) << "a pause would save no wake-up";
   EXPECT_TRUE(stream.pauses_after(100us));
-  EXPECT_TRUE(stream.pauses_after(1100us)) << "writes have come during the pause";
+  EXPECT_TRUE(stream.pauses_after(4100us)) << "writes have come during the pause";
   EXPECT_FALSE(stream.pacer.begins_pause()) << "none has come during this one";
-  EXPECT_FALSE(stream.pauses_after(1100us));
+  EXPECT_FALSE(stream.pauses_after(4100us));
   EXPECT_FALSE(stream.pauses_after(100us, ReadPacer::kEnoughBytes));
 }
 
@@ -34,8 +34,22 @@ TEST(ReadPacer, StaysPromptForASecondAfterAWaiter) {
   stream.pacer.note_waiter(stream.now);
   EXPECT_FALSE(stream.pauses_after(999ms));
   EXPECT_FALSE(stream.pauses_after(100us));
-  EXPECT_FALSE(stream.pauses_after(1ms));
-  EXPECT_TRUE(stream.pauses_after(100us));
+  EXPECT_TRUE(stream.pauses_after(1ms));
+}
+
+TEST(ReadPacer, StaysPromptForASecondAfterAClientHasRead) {
+  PacedStream stream;
+  const auto pauses_with = [&stream](Micros gap, uint64_t lookups) {
+    stream.pacer.note_read(stream.now += gap, 100);
+    stream.pacer.note_lookups(lookups);
+    return stream.pacer.begins_pause();
+  };
+  EXPECT_FALSE(pauses_with(1s, 0));
+  EXPECT_TRUE(pauses_with(100us, 0));
+  EXPECT_FALSE(pauses_with(100us, 1));
+  EXPECT_FALSE(pauses_with(999ms, 1));
+  EXPECT_FALSE(pauses_with(100us, 1));
+  EXPECT_TRUE(pauses_with(1ms, 1));
 }
 
 }  // namespace
