@@ -40,14 +40,14 @@ guccho_library(guccho_runtime
           router/fanout/on_settings.cc router/fanout/on_shards.cc router/fanout/procedures.cc router/fanout/script_copier.cc
           router/fanout/on_gather.cc router/fanout/on_hot_keys.cc router/fanout/port_directory.cc router/fanout/settings_copier.cc
           router/commit/copies.cc router/commit/fiber.cc router/commit/lock_recovery.cc router/commit/scratch.cc
-          router/commit/script_fiber.cc router/commit/script_fibers.cc router/commit/span.cc router/commit/attempt.cc
+          router/commit/script_fiber.cc router/commit/span.cc router/commit/attempt.cc
           router/commit/attempt_commit.cc router/commit/finishes.cc router/commit/further_locks.cc
           router/commit/held_locks.cc router/commit/span_scheduler.cc router/commit/step_calls.cc
           router/transactions/on_each_key.cc router/transactions/on_keys.cc router/transactions/on_spans.cc
           router/transactions/on_transactions.cc router/transactions/peeks.cc router/transactions/span_all_keys.cc
           router/transactions/span_combine.cc router/transactions/span_commands.cc router/transactions/span_gather.cc
           router/transactions/span_keys.cc router/transactions/span_script.cc router/transactions/span_values.cc
-          router/transactions/one_moment.cc router/transactions/split.cc
+          router/transactions/on_pipelines.cc router/transactions/one_moment.cc router/transactions/split.cc
           router/pubsub/procedures.cc router/pubsub/relay.cc router/pubsub/remote_redirects.cc
           router/pubsub/remote_tracking.cc
           router/search/client_library.cc router/search/on_exec.cc router/search/own_shard.cc

@@ -319,7 +319,7 @@ bool Router::may_join(const Connection& c, const CommandSpec& spec, std::span<co
 void Router::begin_gathering(Connection& c) {
   const Job* job = jobs_.of_client(c.id);
   c.routed.gathers = job != nullptr && c.is_plain() && c.user->unrestricted() && isolates_commands(worker_) &&
-                     !is_memory_tight() && (job->command().exec ? procedures::may_lead(*job->command().exec) : procedures::may_lead(*job));
+                     !is_memory_tight() && procedures::may_lead(*job);
   if (c.routed.gathers) c.hold(Hold::kNone);
 }
 

@@ -65,4 +65,19 @@ std::string_view ScriptFiber::interrupt() {
   return is_cancelled_ ? "The transaction over several primaries has ended" : "";
 }
 
+std::unique_ptr<ScriptFiber> ScriptFibers::take(const Job& job) {
+  if (in_use_ == kMostFibers) return nullptr;
+  if (idle_.empty()) idle_.push_back(std::make_unique<ScriptFiber>(job.worker.node()));
+  std::unique_ptr<ScriptFiber> fiber = std::move(idle_.back());
+  idle_.pop_back();
+  if (!fiber->is_usable()) return nullptr;
+  ++in_use_;
+  return fiber;
+}
+
+void ScriptFibers::give_back(const Job& job, std::unique_ptr<ScriptFiber> fiber) {
+  if (in_use_-- == kMostFibers) job.jobs.wake_sleepers();
+  idle_.push_back(std::move(fiber));
+}
+
 }  // namespace guccho::runtime

@@ -8,12 +8,11 @@
 #include "node/acl/users.h"
 #include "node/commands/scripts/scripting.h"
 #include "node/runtime/router/commit/fiber.h"
+#include "node/runtime/router/forwarding/job.h"
 #include "node/scripting/evaluator.h"
 #include "node/scripting/function_engine.h"
 
 namespace guccho::runtime {
-
-class NodeState;
 
 class ScriptFiber final : private scripting::ScriptHost {
  public:
@@ -60,6 +59,20 @@ class ScriptFiber final : private scripting::ScriptHost {
   std::string_view reply_;
   std::string result_;
   Fiber fiber_;
+};
+
+// A worker's pool of them.
+class ScriptFibers {
+ public:
+  // Returns null if all are in use, and the script then waits.
+  std::unique_ptr<ScriptFiber> take(const Job& job);
+  void give_back(const Job& job, std::unique_ptr<ScriptFiber> fiber);
+
+ private:
+  static constexpr size_t kMostFibers = 16;
+
+  std::vector<std::unique_ptr<ScriptFiber>> idle_;
+  size_t in_use_ = 0;
 };
 
 }  // namespace guccho::runtime

@@ -13,7 +13,7 @@
 #include "node/locks/known_owners.h"
 #include "node/runtime/router/commit/ending.h"
 #include "node/runtime/router/commit/finishes.h"
-#include "node/runtime/router/commit/script_fibers.h"
+#include "node/runtime/router/commit/script_fiber.h"
 #include "node/runtime/router/forwarding/client.h"
 
 namespace guccho::runtime {

@@ -55,6 +55,12 @@ JobCommand::Ptr Job::set_command(JobCommand::Ptr command) {
   return std::exchange(command_, std::move(command));
 }
 
+std::vector<const JobCommand*> Job::all_commands() const {
+  std::vector<const JobCommand*> all{&command()};
+  for (const Follower& follower : followers) all.push_back(follower.command.get());
+  return all;
+}
+
 Call Job::call_of_command(Slot at) const {
   Call call{.message = {.request = command_->request}, .route = Route(at)};
   call.message.describe(uses.script_inspector, *command_->spec, command_->args);

@@ -96,6 +96,8 @@ class Job {
   };
   static constexpr size_t kMaxFollowers = 15;
   std::list<Follower> followers;
+  // Its own command, and those of its followers.
+  std::vector<const JobCommand*> all_commands() const;
   bool takes_followers() const { return !has_begun_ && followers.size() < kMaxFollowers; }
   // A procedure that may have followers calls this first. The client's further commands then wait.
   void end_gathering();

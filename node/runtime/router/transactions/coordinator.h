@@ -5,14 +5,23 @@
 
 #include "node/runtime/router/commit/span_scheduler.h"
 #include "node/runtime/router/transactions/peeks.h"
-#include "node/runtime/router/transactions/remote_watches.h"
 
 namespace guccho::runtime {
 
+// A client's WATCH at another node. It has a connection of its own.
+struct RemoteWatch {
+  NodeId owner;  // of its keys, by the view
+  std::unique_ptr<Lease> lease = nullptr;
+  uint64_t generation = 0;  // of the socket that has it
+  Database db = {};         // selected there
+  bool asking = false;
+};
+struct RemoteWatches {
+  std::vector<RemoteWatch> at;
+  bool lost = false;  // one of them, so EXEC answers as if a key had changed
+};
+
 struct Coordinator {
-  // For each command or transaction of a pipeline that runs in one job.
-  static constexpr size_t kMostKeysOfFollower = 16;
-  static constexpr size_t kMostBytesOfFollower = locks::Scheduler::kMostBytes / (Job::kMaxFollowers + 1);
   static constexpr int kMostAbsentScore = 8;
 
   Span::Shared shared;
@@ -26,11 +35,6 @@ struct Coordinator {
   bool expects_absent_keys() const { return absent_score >= kMostAbsentScore / 2; }
   void note_deletion(bool has_found_keys) {
     absent_score = has_found_keys ? absent_score / 2 : std::min(absent_score + 1, kMostAbsentScore);
-  }
-
-  // For the commands of such a job. The first one must not wait long for the slots of a later one.
-  Span pipeline_span(Job& job) {
-    return {.job = job, .shared = shared, .kind = Span::Kind::kJoined, .longest_wait = Millis(50)};
   }
 
   RemoteWatches take_watches(const Connection& c) {

@@ -7,7 +7,6 @@
 
 #include "node/resp/reply_reader.h"
 #include "node/runtime/router/transactions/procedures.h"
-#include "node/runtime/router/transactions/span_commands.h"
 #include "node/runtime/router/transactions/split.h"
 
 namespace guccho::runtime::procedures {
@@ -64,8 +63,7 @@ Steps try_with_locks(Job& job, Coordinator& coordinator) {
   job.worker.stats().router_spans.add();
   std::string reply;
   const SpanCommand command(*job.command().spec, job.command().args, reply);
-  Span span{job, coordinator.shared};
-  span.has_fallback = true;
+  Span span{.job = job, .shared = coordinator.shared, .has_fallback = true};
   span.need(*job.command().spec, job.command().args);
   const Span::Body body = [&command](Attempt& attempt) { return run_in_span(attempt, command); };
   co_await coordinator.scheduler.run(span, body, SpanScheduler::Sharing::kAnySlots);
@@ -76,10 +74,6 @@ Steps try_with_locks(Job& job, Coordinator& coordinator) {
   if (deletes(job.command())) coordinator.note_deletion(reply != ":0\r\n");
   if (!span.ending.is_for(Ending::Cause::kCannotLock))
     span.ending.is_good() ? job.answer(reply) : job.fail(span.ending.error);
-}
-
-bool has_whole_pairs(const commands::CommandSpec& spec, Words args) {
-  return (args.size() - 1) % static_cast<size_t>(spec.key_step) == 0;
 }
 
 Steps run_one(Job& job, Coordinator& coordinator) {
@@ -98,18 +92,12 @@ Steps run_one(Job& job, Coordinator& coordinator) {
   split.answer();
 }
 
-std::vector<const JobCommand*> commands_of(const Job& job) {
-  std::vector<const JobCommand*> all{&job.command()};
-  for (const Job::Follower& follower : job.followers) all.push_back(follower.command.get());
-  return all;
-}
-
 // It answers up to the first read that needs another try, or the first deletion that finds a key. The later ones must
 // not be older than that one's result.
 Steps read_together(Job& job) {
   std::deque<Split> splits;
   std::vector<Call> calls;
-  for (const JobCommand* read : commands_of(job)) {
+  for (const JobCommand* read : job.all_commands()) {
     for (Call& call : splits.emplace_back(job, *read, deletes(*read)).newest_calls()) {
       const cluster::NodeView* owner = call.route.next_node(job.view());
       if (owner == nullptr || !is_reachable(*owner)) co_return;
@@ -133,18 +121,6 @@ Steps read_together(Job& job) {
   }
 }
 
-Steps run_commands(Attempt& attempt, std::span<const JobCommand* const> writes, std::span<std::string> replies) {
-  for (size_t i = 0; i < writes.size() && attempt.is_good(); ++i) {
-    const SpanCommand command(*writes[i]->spec, writes[i]->args, replies[i]);
-    co_await run_in_span(attempt, command);
-  }
-}
-
-bool can_be_joined(const commands::CommandSpec& spec, Words args) {
-  return spec.scope == commands::Scope::kEachKey && spec.spanning == commands::Spanning::kByKey &&
-         has_whole_pairs(spec, args);
-}
-
 }  // namespace
 
 Steps prove_absent(Job& job, Words keys, bool& are_absent) {
@@ -160,44 +136,13 @@ Steps prove_absent(Job& job, Words keys, bool& are_absent) {
       calls, [began](const Call& call) { return call.ok() && call.reply == ":0\r\n" && call.unchanged_since < began; });
 }
 
-Steps commit_pipeline(Job& job, Coordinator& coordinator) {
-  const std::vector<const JobCommand*> all = commands_of(job);
-  std::vector<std::string> replies(all.size());
-  Span span = coordinator.pipeline_span(job);
-  for (const JobCommand* command : all) span.need(*command->spec, command->args);
-  const Span::Body body = [&](Attempt& attempt) { return run_commands(attempt, all, replies); };
-  co_await coordinator.scheduler.run(span, body, SpanScheduler::Sharing::kAnySlots);
-  if (!span.ending.is_good() && !span.ending.is_for(Ending::Cause::kUncertain)) co_return;
-  for (size_t i = 0; i < all.size(); ++i) {
-    if (deletes(*all[i])) coordinator.note_deletion(replies[i] != ":0\r\n");
-  }
-  job.worker.stats().router_spans.add(all.size());
-  if (span.ending.is_good()) job.worker.stats().transaction_commits.add(all.size() - 1);
-  for (const std::string& reply : replies) span.ending.is_good() ? job.answer(reply) : job.fail(span.ending.error);
-}
-
-bool may_lead(const Job& job) {
-  return can_be_joined(*job.command().spec, job.command().args);
-}
-
-bool may_follow(const Job& job, const commands::CommandSpec& spec, Words args) {
-  const auto is_small = [](const commands::CommandSpec& command, Words words) {
-    return words.size() <= 1 + Coordinator::kMostKeysOfFollower * static_cast<size_t>(command.key_step) &&
-           resp::request_bytes(words) <= Coordinator::kMostBytesOfFollower;
-  };
-  return job.takes_followers() && can_be_joined(spec, args) &&
-         spec.has(commands::kWrite) == job.command().spec->has(commands::kWrite) && is_small(spec, args) &&
-         (!job.followers.empty() || is_small(*job.command().spec, job.command().args));
-}
-
 Steps each_key(Job& job, Coordinator& coordinator) {
   job.end_gathering();
   const bool writes = job.command().spec->has(commands::kWrite);
-  if (!job.followers.empty()) {
-    const auto is_deletion = [](const JobCommand* command) { return deletes(*command); };
-    if (!writes || (coordinator.expects_absent_keys() && std::ranges::all_of(commands_of(job), is_deletion)))
-      co_await read_together(job);
-  }
+  const auto is_deletion = [](const JobCommand* command) { return deletes(*command); };
+  if (!job.followers.empty() &&
+      (!writes || (coordinator.expects_absent_keys() && std::ranges::all_of(job.all_commands(), is_deletion))))
+    co_await read_together(job);
   if (writes && job.client != nullptr && !job.followers.empty()) co_await commit_pipeline(job, coordinator);
   while (job.client != nullptr) co_await run_one(job, coordinator);
 }

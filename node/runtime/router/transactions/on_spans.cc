@@ -3,11 +3,9 @@
 #include <map>
 
 #include "node/commands/numbers.h"
-#include "node/commands/text.h"
 #include "node/resp/reply_reader.h"
 #include "node/runtime/router/commit/scratch.h"
 #include "node/runtime/router/transactions/procedures.h"
-#include "node/runtime/router/transactions/span_commands.h"
 
 namespace guccho::runtime::procedures {
 namespace {
@@ -24,21 +22,10 @@ void answer_with(Job& job, std::string_view reply) {
   is_error_reply(reply) ? job.fail(resp::text_of(reply)) : job.answer(reply);
 }
 
-// The words before a stream command's keys are valid. Null: it has no such option.
-const std::string_view* stream_option(const SpanCommand& c, std::string_view name) {
-  const std::string_view* found = nullptr;
-  for (size_t i = 1; i + 1 < c.keys.front().index;) {
-    const auto is = [&](std::string_view word) { return commands::equals_ignore_case(word, c.args[i]); };
-    if (is(name)) found = &c.args[i + 1];
-    i += is("noack") ? 1 : is("group") ? 3 : 2;
-  }
-  return found;
-}
-
 // Nothing: it does not wait. 0: for ever.
 std::optional<Millis> timeout_of(Span& span, const SpanCommand& c) {
   if (c.spec.spanning == commands::Spanning::kStreams) {
-    const std::string_view* block = stream_option(c, "block");
+    const std::string_view* block = c.stream_option("block");
     return block != nullptr ? std::optional(Millis(commands::parse_integer(*block).value_or(0))) : std::nullopt;
   }
   Scratch scratch(span.job, span.caller);
@@ -74,16 +61,16 @@ Steps find_positions(Span& span, const SpanCommand& c, bool stands_in_line, std:
   if (!c.spec.has(commands::kWrite) || stands_in_line) co_return;
   const Span::Body body = [&](Attempt& attempt) { return ask_for_groups(attempt, c, ids); };
   co_await span.run_unlocked(body);
-  for (std::string& id : ids) id = std::string(last_delivered(id, *stream_option(c, "group")));
+  for (std::string& id : ids) id = std::string(last_delivered(id, *c.stream_option("group")));
 }
 
 // The words of a peek before its keys.
 std::vector<std::string_view> peek_command(const SpanCommand& c, bool stands_in_line) {
   if (c.spec.spanning != commands::Spanning::kStreams) return {c.spec.group == "list" ? "BLPOP" : "BZPOPMIN"};
   if (!stands_in_line) return {"XREAD", "COUNT", "1", "BLOCK", Peeks::kMillis, "STREAMS"};
-  std::vector<std::string_view> words{"XREADGROUP",   "GROUP",  *stream_option(c, "group"), "peek", "BLOCK",
+  std::vector<std::string_view> words{"XREADGROUP",   "GROUP",  *c.stream_option("group"), "peek", "BLOCK",
                                       Peeks::kMillis, "STREAMS"};
-  if (const std::string_view* idle = stream_option(c, "claim")) words.insert(words.end() - 1, {"CLAIM", *idle});
+  if (const std::string_view* idle = c.stream_option("claim")) words.insert(words.end() - 1, {"CLAIM", *idle});
   return words;
 }
 
@@ -109,22 +96,6 @@ std::vector<Peeks::Peek> peeks_for(const Span& span, const SpanCommand& c, std::
   return peeks;
 }
 
-// A pop or XREADGROUP with only these of its keys. `count` has their number as text.
-std::vector<std::string_view> with_keys(const SpanCommand& c, Words keys, const std::string& count) {
-  const Words before = c.args.first(c.keys.front().index);
-  const Words behind = c.args.subspan(before.size() + c.keys.size());
-  std::vector<std::string_view> words(before.begin(), before.end());
-  if (c.spec.counts_keys()) words.back() = count;
-  words.append_range(keys);
-  // XREADGROUP blocks only if all of its IDs ask for new entries.
-  words.append_range(c.spec.spanning == commands::Spanning::kStreams ? behind.first(1) : behind);
-  return words;
-}
-
-Words keys_of(const SpanCommand& c) {
-  return c.args.subspan(c.keys.front().index, c.keys.size());
-}
-
 bool is_pop(const Job& job) {
   return job.command().spec->spanning == commands::Spanning::kPop;
 }
@@ -136,8 +107,8 @@ bool takes_locks(const Job& job) {
 // Runs the command with only these of its keys. A pop takes from a later key only while locks keep the earlier ones
 // empty.
 Steps run_with_keys(SpanScheduler& scheduler, const Span& whole, const SpanCommand& command, Words keys) {
-  const std::string count = std::to_string(keys.size());
-  const std::vector<std::string_view> words = with_keys(command, keys, count);
+  std::string count;
+  const std::vector<std::string_view> words = command.with_keys(keys, count);
   const SpanCommand reduced(command.spec, words, command.reply);
   Span span{.job = whole.job, .shared = whole.shared, .has_fallback = true, .end_turn = whole.end_turn};
   span.need(command.spec, words);
@@ -145,7 +116,8 @@ Steps run_with_keys(SpanScheduler& scheduler, const Span& whole, const SpanComma
 }
 
 Steps probe_keys(Attempt& attempt, const SpanCommand& c, std::span<std::string> exists) {
-  attempt.add(c.slot(0), with_keys(c, keys_of(c).first(1), "1"), &c.reply);
+  std::string count;
+  attempt.add(c.slot(0), c.with_keys(c.key_names().first(1), count), &c.reply);
   for (size_t i = 1; i < c.keys.size(); ++i) attempt.add({"EXISTS", c.key(i)}, &exists[i]);
   co_return;
 }
@@ -160,7 +132,7 @@ Steps pop_once(SpanScheduler& scheduler, Span& span, const SpanCommand& command)
     if (!is_null_reply(command.reply) || found == exists.end()) co_return;
     if (is_error_reply(*found)) co_return void(command.reply = *found);
     co_await run_with_keys(scheduler, span, command,
-                           keys_of(command).first(1 + static_cast<size_t>(found - exists.begin())));
+                           command.key_names().first(1 + static_cast<size_t>(found - exists.begin())));
   } while (is_null_reply(command.reply) && span.job.client != nullptr);
 }
 
@@ -170,8 +142,8 @@ Steps confirm_null(SpanScheduler& scheduler, const Span& span, const SpanCommand
   if (!is_pop(job) || !isolates_commands(job.worker) || job.client == nullptr) co_return;
   job.renew_deadline();
   bool are_absent = false;
-  co_await prove_absent(job, keys_of(command), are_absent);
-  if (!are_absent && job.client != nullptr) co_await run_with_keys(scheduler, span, command, keys_of(command));
+  co_await prove_absent(job, command.key_names(), are_absent);
+  if (!are_absent && job.client != nullptr) co_await run_with_keys(scheduler, span, command, command.key_names());
 }
 
 // The keys behind the one that has woken a pop may be reserved for other clients.
@@ -180,7 +152,7 @@ Steps take_turn(SpanScheduler& scheduler, Span& span, const SpanCommand& command
   const commands::RoutedClient before = job.routed_for;
   job.routed_for.id = span.caller.client_id;
   span.end_turn = [&wait] { wait.end_turn(); };
-  const Words keys = keys_of(command);
+  const Words keys = command.key_names();
   const auto reserved = std::ranges::find(keys, *wait.reserved_key());
   if (takes_locks(job) || reserved == keys.end()) {
     co_await run_once(scheduler, span, command, true);

@@ -8,18 +8,10 @@
 
 #include "node/resp/reply_reader.h"
 #include "node/runtime/router/transactions/procedures.h"
-#include "node/runtime/router/transactions/span_commands.h"
 
 namespace guccho::runtime::procedures {
 
 namespace {
-
-// Commands about the connection or about this node run here, once the other node has run the rest.
-bool runs_here(const commands::CommandSpec& spec) {
-  using commands::Scope;
-  return spec.scope == Scope::kConnection || spec.scope == Scope::kNode || spec.scope == Scope::kRefused ||
-         spec.has(commands::kLocalInExec) || (spec.scope == Scope::kAllNodes && spec.has(commands::kAdmin));
-}
 
 bool runs_there(const commands::CommandSpec& spec) {
   return !runs_here(spec) || spec.role == commands::Role::kSelect;
@@ -164,7 +156,7 @@ Steps run_queue(Attempt& attempt, const ExecJob& exec, std::vector<std::string>&
   attempt.in_exec = true;
   for (const commands::QueuedCommand& q : exec.queue) {
     if (!runs_there(*q.spec) || !attempt.is_good()) continue;
-    const std::span<const std::string_view> args = q.args;
+    const Words args = q.args;
     const SpanCommand command(*q.spec, args, replies[at++]);
     // A later EVALSHA runs at this node.
     if (q.spec->fanout == commands::Fanout::kLoadScript)
@@ -182,17 +174,6 @@ Steps run_queue(Attempt& attempt, const ExecJob& exec, std::vector<std::string>&
 Steps run_watched(Attempt& attempt, RemoteWatches& watches, bool& hold, const Span::Body& body) {
   co_await check_watches(attempt, watches, hold);
   if (hold) co_await body(attempt);
-}
-
-// The command names all its slots, and no reply decides what it does.
-bool is_simple(const commands::QueuedCommand& q) {
-  return q.spec->plain || q.spec->spanning == commands::Spanning::kByKey;
-}
-
-std::string array_of(std::span<const std::string> replies) {
-  std::string array = fmt::format("*{}\r\n", replies.size());
-  for (const std::string& reply : replies) array += reply;
-  return array;
 }
 
 Steps exec_across(Job& job, Coordinator& coordinator, RemoteWatches watches) {
@@ -239,46 +220,17 @@ Steps exec_one(Job& job, Coordinator& coordinator) {
   co_await answer_transaction(job, *call);
 }
 
-bool can_be_joined(std::span<const commands::QueuedCommand> queue) {
-  size_t keys = 0;
-  size_t bytes = 0;
-  for (const commands::QueuedCommand& q : queue) {
-    if (!is_simple(q) || runs_here(*q.spec)) return false;
-    keys += q.spec->plain ? 1 : q.args.size() - 1;
-    bytes += q.args.bytes();
-  }
-  return keys <= Coordinator::kMostKeysOfFollower && bytes <= Coordinator::kMostBytesOfFollower;
-}
-
-struct PipelinedTransaction {
-  const ExecJob* exec;
-  std::vector<std::string> replies = std::vector<std::string>(exec->queue.size());
-};
-
-Steps run_queues(Attempt& attempt, std::span<PipelinedTransaction> transactions) {
-  for (PipelinedTransaction& each : transactions) co_await run_queue(attempt, *each.exec, each.replies);
-}
-
-// It answers all transactions or none.
-Steps exec_together(Job& job, Coordinator& coordinator) {
-  std::vector<PipelinedTransaction> transactions{{job.command().exec.get()}};
-  for (const Job::Follower& follower : job.followers) transactions.push_back({follower.command->exec.get()});
-  Span span = coordinator.pipeline_span(job);
-  for (const PipelinedTransaction& each : transactions) {
-    for (const commands::QueuedCommand& q : each.exec->queue) span.need(*q.spec, q.args);
-  }
-  const Span::Body body = [&transactions](Attempt& attempt) { return run_queues(attempt, transactions); };
-  co_await coordinator.scheduler.run(span, body, SpanScheduler::Sharing::kAnySlots);
-  if (!span.ending.is_good() && !span.ending.is_for(Ending::Cause::kUncertain)) co_return;
-  metrics::WorkerStats& stats = job.worker.stats();
-  stats.commands[job.command().spec->id].cross_slot.add(transactions.size());
-  stats.router_spans.add(transactions.size());
-  if (span.ending.is_good()) stats.transaction_commits.add(transactions.size() - 1);
-  for (const PipelinedTransaction& each : transactions)
-    span.ending.is_good() ? job.answer(array_of(each.replies)) : job.fail(span.ending.error);
-}
-
 }  // namespace
+
+bool runs_here(const commands::CommandSpec& spec) {
+  using commands::Scope;
+  return spec.scope == Scope::kConnection || spec.scope == Scope::kNode || spec.scope == Scope::kRefused ||
+         spec.has(commands::kLocalInExec) || (spec.scope == Scope::kAllNodes && spec.has(commands::kAdmin));
+}
+
+bool is_simple(const commands::QueuedCommand& q) {
+  return q.spec->plain || q.spec->spanning == commands::Spanning::kByKey;
+}
 
 Steps watch(Job& job, Coordinator& coordinator) {
   RemoteWatches watches = coordinator.take_watches(*job.client);
@@ -298,18 +250,9 @@ Steps watch(Job& job, Coordinator& coordinator) {
   job.answer("+OK\r\n");
 }
 
-bool may_lead(const ExecJob& exec) {
-  return exec.watched.empty() && !exec.watch && exec.searches.empty() && can_be_joined(exec.queue);
-}
-
-bool may_follow(const Job& job, const commands::Transaction& transaction) {
-  return job.takes_followers() && !transaction.poisoned && transaction.searches.empty() &&
-         can_be_joined(transaction.queue);
-}
-
 Steps exec(Job& job, Coordinator& coordinator) {
   job.end_gathering();
-  if (!job.followers.empty()) co_await exec_together(job, coordinator);
+  if (!job.followers.empty()) co_await commit_pipeline(job, coordinator);
   if (job.answer_to) co_return co_await exec_one(job, coordinator);
   while (job.client != nullptr) co_await exec_one(job, coordinator);
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/runtime/router/transactions/coordinator.h"
+#include "node/runtime/router/transactions/span_commands.h"
 
 namespace guccho::runtime::procedures {
 
@@ -19,11 +20,6 @@ Steps pin_stream_positions(Job& job, bool& failed);
 Steps each_key(Job& job, Coordinator& coordinator);
 // Whether a read without locks has seen one moment at which none of the keys existed.
 Steps prove_absent(Job& job, Words keys, bool& are_absent);
-// Runs the job's command and its followers in one transaction. It answers all of them or none.
-Steps commit_pipeline(Job& job, Coordinator& coordinator);
-// Whether such a job can run further commands of its pipeline, and this one among them.
-bool may_lead(const Job& job);
-bool may_follow(const Job& job, const commands::CommandSpec& spec, std::span<const std::string_view> args);
 
 // ---- on_spans.cc: as whole() and blocking(), for keys of several primaries ----
 Steps across(Job& job, Coordinator& coordinator);
@@ -33,8 +29,17 @@ Steps blocking_across(Job& job, Coordinator& coordinator);
 Steps watch(Job& job, Coordinator& coordinator);
 Steps exec(Job& job, Coordinator& coordinator);
 Steps exec_watched(Job& job, Coordinator& coordinator);
-// Whether exec() can run further transactions of its pipeline, and this one among them.
-bool may_lead(const ExecJob& exec);
+// Commands about the connection or about this node run here, once the other nodes have run the rest.
+bool runs_here(const commands::CommandSpec& spec);
+// The command names all its slots, and no reply decides what it does.
+bool is_simple(const commands::QueuedCommand& q);
+
+// ---- on_pipelines.cc ----
+// Whether a job of each_key() or exec() can run further commands or transactions, and this one among them.
+bool may_lead(const Job& job);
+bool may_follow(const Job& job, const commands::CommandSpec& spec, Words args);
 bool may_follow(const Job& job, const commands::Transaction& transaction);
+// Runs the job's command and its followers in one transaction. It answers all of them or none.
+Steps commit_pipeline(Job& job, Coordinator& coordinator);
 
 }  // namespace guccho::runtime::procedures

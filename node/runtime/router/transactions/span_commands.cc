@@ -1,6 +1,8 @@
 // Which way a command takes within an attempt.
 #include "node/runtime/router/transactions/span_commands.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -82,6 +84,30 @@ SpanningWay spanning_way_of(const commands::CommandSpec& spec) {
 SpanCommand::SpanCommand(const commands::CommandSpec& its_spec, Words its_args, std::string& its_reply)
     : spec(its_spec), args(its_args), reply(its_reply) {
   if (spec.keys.empty() || !commands::find_keys(spec, args, keys)) keys.clear();
+}
+
+std::vector<std::string_view> SpanCommand::with_keys(Words some, std::string& count) const {
+  std::vector<std::string_view> words(args.begin(), args.begin() + keys.front().index);
+  const Words behind = args.subspan(words.size() + keys.size());
+  if (spec.counts_keys()) words.back() = count = std::to_string(some.size());
+  words.append_range(some);
+  const auto first = static_cast<size_t>(some.data() - key_names().data());
+  words.append_range(spec.spanning == commands::Spanning::kStreams ? behind.subspan(first, some.size()) : behind);
+  return words;
+}
+
+const std::string_view* SpanCommand::stream_option(std::string_view name) const {
+  const std::string_view* found = nullptr;
+  for (size_t i = 1; i + 1 < keys.front().index;) {
+    const auto is = [&](std::string_view word) { return commands::equals_ignore_case(word, args[i]); };
+    if (is(name)) found = &args[i + 1];
+    i += is("noack") ? 1 : is("group") ? 3 : 2;
+  }
+  return found;
+}
+
+std::string array_of(std::span<const std::string> replies) {
+  return std::ranges::fold_left(replies, fmt::format("*{}\r\n", replies.size()), std::plus());
 }
 
 Steps run_in_span(Attempt& attempt, const SpanCommand& command) {

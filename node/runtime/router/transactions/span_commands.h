@@ -14,6 +14,11 @@ struct SpanCommand {
 
   std::string_view key(size_t i) const { return args[keys[i].index]; }
   Slot slot(size_t i) const { return key_slot(key(i)); }
+  // For a pop or a read of streams: its keys, and its words with only some of them. `count` gets their number as text.
+  Words key_names() const { return args.subspan(keys.front().index, keys.size()); }
+  std::vector<std::string_view> with_keys(Words some, std::string& count) const;
+  // For a read of streams: the word behind this option. Null: it has no such option.
+  const std::string_view* stream_option(std::string_view name) const;
 
   const commands::CommandSpec& spec;
   Words args;
@@ -27,6 +32,10 @@ Steps run_in_span(Attempt& attempt, const SpanCommand& command);
 // SELECT, for the later commands of the attempt.
 Steps select_in_span(Attempt& attempt, Words args, std::string& reply);
 
+std::string array_of(std::span<const std::string> replies);
+inline bool has_whole_pairs(const commands::CommandSpec& spec, Words args) {
+  return (args.size() - 1) % static_cast<size_t>(spec.key_step) == 0;
+}
 inline bool is_error_reply(std::string_view reply) {
   return reply.starts_with('-');
 }

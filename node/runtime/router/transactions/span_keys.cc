@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 
 #include "node/commands/text.h"
 #include "node/resp/reply_reader.h"
@@ -55,54 +56,49 @@ struct Shares {
 };
 
 bool lacks_value(const SpanCommand& c) {
-  if ((c.args.size() - 1) % static_cast<size_t>(c.spec.key_step) == 0) return false;
+  if (has_whole_pairs(c.spec, c.args)) return false;
   c.reply = fmt::format("-ERR wrong number of arguments for '{}' command\r\n", c.spec.name);
   return true;
 }
 
 // Keys that follow each other in one group.
 struct KeyRun {
-  size_t first = 0;
-  size_t count = 0;
+  Words keys;
   std::string exists = ":1\r\n";
 };
 
 std::vector<KeyRun> key_runs(Attempt& attempt, const SpanCommand& c) {
+  const auto are_together = [&attempt](std::string_view a, std::string_view b) {
+    return attempt.group_of(key_slot(a)) == attempt.group_of(key_slot(b));
+  };
   std::vector<KeyRun> runs;
-  for (size_t i = 0; i < c.keys.size(); ++i) {
-    if (i == 0 || attempt.group_of(c.slot(i)) != attempt.group_of(c.slot(i - 1))) runs.push_back({.first = i});
-    ++runs.back().count;
-  }
+  for (const Words keys : c.key_names() | std::views::chunk_by(are_together)) runs.push_back({keys});
   return runs;
 }
 
-// XREAD or XREADGROUP with one of its streams.
-std::vector<std::string_view> words_for_stream(const SpanCommand& c, size_t i) {
-  std::vector<std::string_view> words(c.args.begin(), c.args.begin() + c.keys.front().index);
-  words.push_back(c.key(i));
-  words.push_back(c.args[c.keys[i].index + c.keys.size()]);
-  return words;
+void add_with_keys(Attempt& attempt, const SpanCommand& c, Words keys, std::string& reply) {
+  std::string count;
+  attempt.add(key_slot(keys.front()), c.with_keys(keys, count), &reply);
 }
 
 // XREADGROUP delivers nothing if one of its streams is wrong. The first such stream gives the error. Empty: none is.
 Steps check_groups(Attempt& attempt, const SpanCommand& c, Scratch& scratch) {
-  const auto word =
-      std::ranges::find_if(c.args, [](std::string_view a) { return commands::equals_ignore_case("group", a); });
-  if (c.args.end() - word < 2) co_return;
+  const std::string_view* group = c.stream_option("group");
+  if (group == nullptr) co_return;
   std::vector<std::string> found(c.keys.size());
   for (size_t i = 0; i < found.size(); ++i) {
-    const std::string_view words[] = {"XPENDING", c.key(i), word[1], "-", "+", "0"};
+    const std::string_view words[] = {"XPENDING", c.key(i), *group, "-", "+", "0"};
     attempt.add(c.slot(i), words, &found[i]);
   }
   co_await attempt.flush();
   for (size_t i = 0; i < found.size() && attempt.is_good(); ++i) {
-    const std::string_view id = words_for_stream(c, i).back();
+    const std::string_view id = c.args[c.keys[i].index + c.keys.size()];
     const bool is_bad_id =
         id == "$" || id == "+" || (id != ">" && is_error_reply(scratch.run({"XREAD", "STREAMS", "k", id})));
     if (!is_bad_id && !is_error_reply(found[i])) continue;
     // A shard that is down has answered already.
     if (!is_bad_id && fault_of(found[i]) != Fault::kNoGroup) co_return void(c.reply = found[i]);
-    attempt.add(c.slot(i), words_for_stream(c, i), &c.reply);
+    add_with_keys(attempt, c, c.key_names().subspan(i, 1), c.reply);
     co_return co_await attempt.flush();
   }
 }
@@ -190,28 +186,21 @@ Steps pop_first(Attempt& attempt, const SpanCommand& c) {
   c.reply = Scratch(attempt.job, attempt.caller).run(c.args);
   if (is_error_reply(c.reply)) co_return;
   c.reply = attempt.version() == resp::Version::kResp3 ? "_\r\n" : "*-1\r\n";
-  const size_t begin = c.keys.front().index;
-  const auto keys_of = [&](const KeyRun& run) { return c.args.subspan(begin + run.first, run.count); };
   std::vector<KeyRun> runs = key_runs(attempt, c);
   const auto is_absent = [&attempt](std::string_view key) { return attempt.read_copy({"EXISTS", key}) == ":0\r\n"; };
-  std::erase_if(runs, [&](const KeyRun& run) { return std::ranges::all_of(keys_of(run), is_absent); });
+  std::erase_if(runs, [&](const KeyRun& run) { return std::ranges::all_of(run.keys, is_absent); });
   if (runs.size() > kMostBlindPops) {
     for (KeyRun& run : runs) {
       std::vector<std::string_view> words{"EXISTS"};
-      words.insert(words.end(), keys_of(run).begin(), keys_of(run).end());
-      attempt.add(c.slot(run.first), words, &run.exists);
+      words.append_range(run.keys);
+      attempt.add(key_slot(words[1]), words, &run.exists);
     }
     co_await attempt.flush();
   }
   for (const KeyRun& run : runs) {
     if (is_error_reply(run.exists)) co_return void(c.reply = run.exists);
     if (resp::integer_of(run.exists) == 0) continue;
-    const std::string count = std::to_string(run.count);
-    std::vector<std::string_view> words(c.args.begin(), c.args.end());
-    const auto keys = words.begin() + static_cast<ptrdiff_t>(begin);
-    words.insert(words.erase(keys, keys + std::ssize(c.keys)), keys_of(run).begin(), keys_of(run).end());
-    if (c.spec.counts_keys()) words[begin - 1] = count;
-    attempt.add(c.slot(run.first), words, &c.reply);
+    add_with_keys(attempt, c, run.keys, c.reply);
     if (&run == &runs.back()) co_return;
     co_await attempt.flush();
     if (!attempt.is_good() || !is_null_reply(c.reply)) co_return;
@@ -229,7 +218,7 @@ Steps read_streams(Attempt& attempt, const SpanCommand& c) {
   if (c.spec.has(commands::kWrite)) co_await check_groups(attempt, c, scratch);
   if (!c.reply.empty()) co_return;
   std::vector<std::string> replies(c.keys.size());
-  for (size_t i = 0; i < replies.size(); ++i) attempt.add(c.slot(i), words_for_stream(c, i), &replies[i]);
+  for (size_t i = 0; i < replies.size(); ++i) add_with_keys(attempt, c, c.key_names().subspan(i, 1), replies[i]);
   co_await attempt.flush();
   std::string streams;
   size_t count = 0;
