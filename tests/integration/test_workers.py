@@ -91,6 +91,21 @@ class SeveralWorkers(Case):
             places = [place[write] for each in history if each.client == number for write in each.wrote.items()]
             self.assertEqual(places, sorted(places))
 
+    def test_the_subscribers_of_all_workers_get_messages_in_one_order(self):
+        clients, rounds, depth = self.start(), 10, 100
+        publishers, subscribers = clients[:WORKERS], clients[WORKERS:]
+        for subscriber in subscribers:
+            subscriber.call("SUBSCRIBE", "news")
+        # The scripts make each turn so long that those of several workers overlap.
+        work = encode("EVAL", "for i = 1, 5000 do end", 0)
+        for first in range(0, rounds * depth, depth):
+            for number, publisher in enumerate(publishers):
+                publisher.send(b"".join(encode("PUBLISH", "news", f"{number}:{first + i}") + work for i in range(depth)))
+            for publisher in publishers:
+                self.assertEqual([publisher.read() for _ in range(2 * depth)], [WORKERS, None] * depth)
+        orders = {tuple(subscriber.read()[2] for _ in range(WORKERS * rounds * depth)) for subscriber in subscribers}
+        self.assertEqual(len(orders), 1)
+
     def test_a_long_script_delays_only_the_commands_on_its_partition(self):
         runner, *others = self.start(busy_reply_threshold=1500)
         runner.send(encode("EVAL", WAITS, 1, KEYS[0], int(time.time()) + 1000))

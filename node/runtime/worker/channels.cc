@@ -2,6 +2,7 @@
 #include "node/runtime/worker/channels.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "node/runtime/worker/worker.h"
 
@@ -61,13 +62,15 @@ void Channels::deliver_from_cluster(const pubsub::Message& message, bool is_numb
   if (message.kind == pubsub::Message::Kind::kEvent) origin = Origin::kFarEvent;
   const auto shared = std::make_shared<const PublishedMessage>(
       PublishedMessage{origin, sharded, std::string(message.channel), std::string(message.text)});
-  for (const uint16_t w : receivers) node_.workers.at(w).mailbox().post(shared);
+  node_.workers.at(0).mailbox().post_to(receivers, shared);
 }
 
 void Channels::close_subscribers(const pubsub::Gap& gap) {
   const auto shared =
       std::make_shared<const PublishedMessage>(PublishedMessage{.gap = std::make_unique<pubsub::Gap>(gap)});
-  for (const auto& worker : node_.workers.all()) worker->mailbox().post(shared);
+  std::vector<uint16_t> all(node_.workers.size());
+  std::ranges::iota(all, uint16_t{0});
+  node_.workers.at(0).mailbox().post_to(all, shared);
 }
 
 // ---- client-side caching ----

@@ -34,13 +34,14 @@ void Mailbox::post(std::function<void()> work, Order order) {
   wake();
 }
 
-void Mailbox::post(std::shared_ptr<const PublishedMessage> message) {
-  {
-    const std::lock_guard lock(mutex_);
-    published_.push_back(std::move(message));
-    has_mail_.store(true);
+void Mailbox::post_to(std::span<const uint16_t> workers, const std::shared_ptr<const PublishedMessage>& message) const {
+  for (const uint16_t worker : workers) all_[worker]->mutex_.lock();
+  for (const uint16_t worker : workers) {
+    all_[worker]->published_.push_back(message);
+    all_[worker]->has_mail_.store(true);
   }
-  wake();
+  for (const uint16_t worker : workers) all_[worker]->mutex_.unlock();
+  for (const uint16_t worker : workers) all_[worker]->wake();
 }
 
 // ---- receiving ----

@@ -9,6 +9,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <span>
 #include <vector>
 
 #include "node/base/wakeup.h"
@@ -34,8 +35,8 @@ class Mailbox {
   }
   // Runs on the worker's thread, in its next turn. It holds no partition there.
   void post(std::function<void()> work, Order order = Order::kAfterScript);
-  // For a sender that is no worker.
-  void post(std::shared_ptr<const PublishedMessage> message);
+  // For a sender that is no worker. It reaches the mailboxes of these workers in one step. Their numbers must ascend.
+  void post_to(std::span<const uint16_t> workers, const std::shared_ptr<const PublishedMessage>& message) const;
 
   // ---- sleeping ----
   // The worker's poller watches this descriptor, edge-triggered. Nobody reads it.

@@ -2,6 +2,7 @@
 #include "node/runtime/worker/notify/publish.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "node/base/clock.h"
 #include "node/base/glob.h"
@@ -242,6 +243,7 @@ uint64_t PubSub::publish_here(Origin origin, bool sharded, std::string_view chan
       PublishedMessage{origin, sharded, std::string(channel), std::string(message)});
   for (const uint16_t w : receivers_)
     (w == worker_.index() ? own_messages_ : worker_.mailbox().to(w).published).push_back(shared);
+  shares_own_messages_ |= receivers_.size() > 1 && std::ranges::binary_search(receivers_, worker_.index());
   return count;
 }
 
@@ -283,7 +285,13 @@ void PubSub::notify_key_event(uint32_t event_class, std::string_view event, std:
 
 // ---- delivering ----
 
+// A message for several workers enters all their mailboxes in one step, so their subscribers see one order.
 void PubSub::deliver_own_messages() {
+  if (std::exchange(shares_own_messages_, false)) {
+    worker_.mailbox().to(worker_.index()).published.append_range(own_messages_ | std::views::as_rvalue);
+    own_messages_.clear();
+    worker_.publish_units();
+  }
   worker_.mailbox().receive_published(collected_);  // those may have been answered before this unit began
   deliver_collected();
   deliver_all(own_messages_);

@@ -76,7 +76,8 @@ class PubSub {
   const Uses uses_;
   LocalSubscriptions subscriptions_;
   Relaxed<uint64_t> bytes_;
-  PublishedMessages own_messages_;  // of the running unit, to our own subscribers
+  PublishedMessages own_messages_;    // of the running unit, to our own subscribers
+  bool shares_own_messages_ = false;  // another worker gets one of them too
   PublishedMessages collected_;
   DirectoryReader subscribers_{node_.directory};
   DirectoryReader relays_{node_.relay_directory};
