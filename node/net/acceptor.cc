@@ -21,15 +21,27 @@ Acceptor::Acceptor(int fd, int per_turn)
 
 Acceptor::~Acceptor() {
   if (poller_ == nullptr) return;
-  poller_->remove(socket_.get());
+  stop_watching();
   poller_->remove(timer_.get());
 }
 
-void Acceptor::start(Poller& poller) {
+void Acceptor::start(Poller& poller, Deputy deputy) {
   if (poller_ != nullptr) return;  // a change of the settings has opened this port while the node started
   poller_ = &poller;
-  poller.add(socket_.get(), EPOLLIN, *this);
+  deputy_ = deputy;
+  watch();
   if (timer_) poller.add(timer_.get(), EPOLLIN, *this);
+}
+
+// The kernel tries the exclusive watchers in their order, until it has woken one.
+void Acceptor::watch() {
+  if (deputy_.poller != nullptr) deputy_.poller->add(socket_.get(), EPOLLIN | EPOLLEXCLUSIVE, *deputy_.handler);
+  poller_->add(socket_.get(), EPOLLIN | EPOLLEXCLUSIVE, *this);
+}
+
+void Acceptor::stop_watching() {
+  if (deputy_.poller != nullptr) deputy_.poller->remove(socket_.get());
+  poller_->remove(socket_.get());
 }
 
 void Acceptor::on_events(uint32_t) {
@@ -37,7 +49,7 @@ void Acceptor::on_events(uint32_t) {
     uint64_t expirations = 0;
     if (read(timer_.get(), &expirations, sizeof expirations) < 0) return;
     resting_ = false;
-    poller_->modify(socket_.get(), EPOLLIN, *this);
+    watch();
   }
   for (int i = 0; i < per_turn_; ++i) {
     const Accepted peer = accept_one(socket_.get());
@@ -58,7 +70,7 @@ void Acceptor::rest() {
     log::warning("New connections to {} wait: {}", local_address(socket_.get()), std::strerror(error));
   }
   resting_ = timerfd_settime(timer_.get(), 0, &kRest, nullptr) == 0;
-  if (resting_) poller_->modify(socket_.get(), 0, *this);
+  if (resting_) stop_watching();
 }
 
 }  // namespace guccho::net

@@ -13,10 +13,15 @@ class Acceptor : public EventHandler {
   // Takes the listening descriptor. `per_turn`: how many connections one turn of the loop accepts at most.
   Acceptor(int fd, int per_turn);
   ~Acceptor() override;
-  void start(Poller& poller);
+  // While the thread of `poller` sleeps, the kernel wakes it for a new connection, and not that of the acceptor's own
+  // loop. `handler` must then call on_events().
+  struct Deputy {
+    Poller* poller = nullptr;
+    EventHandler* handler = nullptr;
+  };
+  void start(Poller& poller) { start(poller, Deputy()); }
+  void start(Poller& poller, Deputy deputy);
   void on_events(uint32_t events) final;
-
- protected:
   int listening_socket() const { return socket_.get(); }
 
  private:
@@ -24,12 +29,15 @@ class Acceptor : public EventHandler {
   virtual void accepted(const Accepted& peer) = 0;
   // No connection waits any more.
   virtual void drained() {}
+  void watch();
+  void stop_watching();
   void rest();
 
   Descriptor socket_;
   Descriptor timer_;  // ends a rest
   const int per_turn_;
   Poller* poller_ = nullptr;
+  Deputy deputy_;
   bool resting_ = false;
   bool reported_ = false;  // the log has told of the shortage
 };

@@ -18,10 +18,10 @@ void AcceptThread::stop() {
   thread_.join();
 }
 
-std::unique_lock<std::mutex> AcceptThread::pause() {
+std::scoped_lock<std::mutex, std::mutex> AcceptThread::pause() {
   const std::lock_guard next(next_);
   wakeup_.notify();
-  return std::unique_lock(turn_);
+  return std::scoped_lock(turn_, handlers_);
 }
 
 void AcceptThread::run() {
@@ -29,7 +29,8 @@ void AcceptThread::run() {
     std::unique_lock next(next_);
     const std::lock_guard turn(turn_);
     next.unlock();
-    poller_.wait(Millis(-1));
+    std::unique_lock handlers(handlers_, std::defer_lock);
+    poller_.wait_then(Millis(-1), [&handlers] { handlers.lock(); });
   }
 }
 

@@ -20,8 +20,10 @@ class AcceptThread {
 
   void start();
   void stop();
-  // While the result lives, the thread calls no handler. Handlers may be added to poller() or removed only then.
-  [[nodiscard]] std::unique_lock<std::mutex> pause();
+  // While the result lives, nobody calls a handler. Handlers may be added to poller() or removed only then.
+  [[nodiscard]] std::scoped_lock<std::mutex, std::mutex> pause();
+  // For another thread that wants to call a handler. The lock is empty during a pause, and while a handler runs.
+  [[nodiscard]] std::unique_lock<std::mutex> try_to_stand_in() { return {handlers_, std::try_to_lock}; }
   net::Poller& poller() { return poller_; }
 
  private:
@@ -29,8 +31,9 @@ class AcceptThread {
 
   net::Poller poller_;
   Wakeup wakeup_;
-  std::mutex turn_;  // held by the thread while it waits for events and delivers them
-  std::mutex next_;  // held by whoever takes `turn_` next
+  std::mutex turn_;      // held by the thread while it waits for events and delivers them
+  std::mutex next_;      // held by whoever takes `turn_` next
+  std::mutex handlers_;  // held by whoever calls a handler
   std::atomic<bool> is_stopping_{false};
   std::thread thread_;
 };

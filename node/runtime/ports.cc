@@ -12,6 +12,7 @@
 #include "node/net/sockets.h"
 #include "node/runtime/control/control.h"
 #include "node/runtime/node.h"
+#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 
@@ -95,7 +96,22 @@ Status Ports::open() {
 
 void Ports::start() {
   const auto paused = thread_.pause();
-  for (auto& listener : listeners_) listener->start(thread_.poller());
+  for (auto& listener : listeners_) start(*listener);
+}
+
+void Ports::start(Listener& listener) {
+  if (state_.workers.size() != 1) return listener.start(thread_.poller());
+  const int socket = listener.listening_socket();
+  WorkerAccepts& deputy = deputies_.try_emplace(socket, *this, socket).first->second;
+  listener.start(thread_.poller(), {&state_.workers.at(0).poller(), &deputy});
+}
+
+// The event comes again as long as a connection waits.
+void Ports::WorkerAccepts::on_events(uint32_t events) {
+  const auto alone = ports_.thread_.try_to_stand_in();
+  if (!alone) return;
+  const auto listener = std::ranges::find(ports_.listeners_, socket_, &Listener::listening_socket);
+  if (listener != ports_.listeners_.end()) (*listener)->on_events(events);
 }
 
 void Ports::close() {
@@ -115,7 +131,7 @@ Status Ports::reopen(const config::Config& old, const config::Config& fresh) {
   const auto serve = [this](Opened& opened) {
     for (const auto& [fd, kind] : opened.take()) {
       listeners_.push_back(std::make_unique<Listener>(state_, fd, kind));
-      listeners_.back()->start(thread_.poller());
+      start(*listeners_.back());
     }
   };
   const auto stop_serving = [this](PortUse kind) {
@@ -158,7 +174,7 @@ Status Ports::reopen(const config::Config& old, const config::Config& fresh) {
     log::notice("{} is now {}", p.name, fresh.*p.port);
   }
   serve(opened);
-  for (auto& listener : *outside) listeners_.emplace_back(std::move(listener))->start(thread_.poller());
+  for (auto& listener : *outside) start(*listeners_.emplace_back(std::move(listener)));
   return {};
 }
 

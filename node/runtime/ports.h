@@ -2,6 +2,7 @@
 // or of bind. The bus stays where it was opened: peers know it, and redis-server leaves it there too.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -31,10 +32,25 @@ class Ports {
  private:
   // Opens the listeners that the live settings of `config` have and this node lacks: all or none.
   Result<std::vector<std::unique_ptr<Listener>>> open_listeners(const config::Config& config) const;
+  void start(Listener& listener);
+
+  // Lets the only worker accept while it has nothing else to do, which saves a connection one wake-up. It outlives its
+  // listener, since the worker may already have an event for it.
+  class WorkerAccepts final : public EventHandler {
+   public:
+    WorkerAccepts(Ports& ports, int socket) : ports_(ports), socket_(socket) {}
+    void on_events(uint32_t events) override;
+    bool serves_clients() const override { return true; }
+
+   private:
+    Ports& ports_;
+    const int socket_;
+  };
 
   Node& node_;
   NodeState& state_;
   AcceptThread thread_;
+  std::map<int, WorkerAccepts> deputies_;             // by socket
   std::vector<std::unique_ptr<Listener>> listeners_;  // guarded by a pause of the thread
 };
 

@@ -46,3 +46,18 @@ class Accepting(Case):
             for client in clients:
                 client.settimeout(10)
                 self.assertEqual(client.recv(100), b"+PONG\r\n")
+
+    def test_the_only_worker_takes_a_new_client_beside_a_busy_script(self):
+        server = self.server(cluster=False, io_threads=1, busy_reply_threshold=10)
+        busy = self.enterContext(server.connect())
+        busy.send(encode("EVAL", "while true do end", 0))
+
+        def answer_to_newcomer(*command):
+            with server.connect() as client:
+                return str(client.pipeline([command])[0])
+
+        until(lambda: answer_to_newcomer("GET", "k").startswith("BUSY"), 10, "the script is busy")
+        for _ in range(50):
+            self.assertRegex(answer_to_newcomer("GET", "k"), "^BUSY")
+        self.assertEqual(answer_to_newcomer("SCRIPT", "KILL"), "OK")
+        self.assertRegex(str(busy.read()), "killed")
