@@ -38,8 +38,8 @@ struct ByteKernels {
   bool (*ascends)(std::string_view integers, size_t width);
   // How many of such integers are less than `value`. They must ascend.
   size_t (*count_below)(std::string_view integers, size_t width, int64_t value);
-  // `bytes` have at least the size of two blocks. Returns a block whose crc64() from 0 is their crc64() from `crc`. Null
-  // where the processor has no carry-less multiplication.
+  // `bytes` have at least the size of two blocks. Returns a block whose crc64() from 0 is their crc64() from `crc`.
+  // Null where the processor has no carry-less multiplication.
   CrcBlock (*fold_for_crc64)(uint64_t crc, std::string_view bytes);
 };
 
