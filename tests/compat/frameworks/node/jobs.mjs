@@ -148,15 +148,21 @@ const frameworks = {
   async "socket.io"() {
     const { Server } = await import("socket.io");
     const { createAdapter } = await import("@socket.io/redis-adapter");
+    const subscribers = [];
     const server = async (port) => {
       const subscriber = await ioredis(port);
+      subscribers.push(subscriber);
       const io = new Server({ adapter: createAdapter(await ioredis(port), subscriber) });
       await subscriber.ping();
       return io;
     };
     const [first, second] = [await server(), await server(Number(process.env.OTHER_REDIS_PORT))];
     second.on("double", (n, answer) => answer(2 * n));
-    return async (n) => same(await first.serverSideEmitWithAck("double", n), [2 * n]);
+    return async (n) => {
+      // A failover may close the subscribers. Their PING is answered once they have subscribed again.
+      await Promise.all(subscribers.map((subscriber) => subscriber.ping()));
+      same(await first.serverSideEmitWithAck("double", n), [2 * n]);
+    };
   },
 };
 
