@@ -62,4 +62,6 @@ class FollowedByRedis(RouterCase):
             for command, origin in (("import", uri(source)), ("restore", backups)):
                 with self.subTest(command, word=word):
                     self.assertIn(word, Program(command, "--from", origin, "--to", uri(target), "--replace").error())
+                    self.assertRegex(Program(command, "--from", origin, "--to", uri(target), "--match", "*").error(),
+                                     f"{word}.*No key was changed")
                     self.assertEqual(target.call("GET", "old"), b"1")

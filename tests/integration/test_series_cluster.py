@@ -124,9 +124,10 @@ class Copies(TransferCase):
         client.call("SET", "precious", 1)
 
         def expect_refused(*arguments):
-            error = Program(*arguments, "--to", target, "--replace").error()
-            self.assertIn('rule from "a" to "b" has its keys in two slots', error)
-            self.assertEqual(client.call("KEYS", "*"), [b"precious"])
+            for keys in (["--replace"], ["--match", "[ab]"]):
+                error = Program(*arguments, "--to", target, *keys).error()
+                self.assertIn('rule from "a" to "b" has its keys in two slots', error)
+                self.assertEqual(client.call("KEYS", "*"), [b"precious"])
 
         for request in (("TS.CREATE", "a"), ("TS.CREATE", "b"), ("TS.CREATERULE", "a", "b", "AGGREGATION", "sum", 5), ("SAVE",)):
             source.call(*request)

@@ -13,6 +13,8 @@
 
 namespace guccho::transfer {
 
+KeySink::KeySink(const SlotSet& slots) : slots_(slots), has_all_slots_(slots == all_slots()) {}
+
 Status KeySink::record(rdb::Record&& record) {
   const Slot slot = key_slot(record.key);
   all_keys_ += record.first ? 1 : 0;
@@ -80,6 +82,12 @@ void Need::add_feature(std::optional<store::Feature> feature) {
   sketches |= feature == store::Feature::kSketches;
 }
 
+void Need::add_value(const rdb::Record& record, bool is_of_only_shard) {
+  if (record.image() == nullptr) return;
+  add_feature(record.image()->feature());
+  if (is_of_only_shard && !split_rule) split_rule = find_split_rule(record);
+}
+
 void Need::add_command(Arguments command) {
   const std::optional<store::Feature> feature = commands::needed_feature(command);
   add_feature(feature);
@@ -115,10 +123,7 @@ Status Census::take_indexes(std::string_view catalog) {
 
 Status Census::take(Slot slot, rdb::Record&& record) {
   const bool begins_key = record.first;
-  if (record.image() != nullptr) of_all_slots_.add_feature(record.image()->feature());
-  // In one of several shards such a rule has stopped already, which must not prevent the restore of a backup.
-  if (auto rule = find_split_rule(record); rule && !of_all_slots_.split_rule && takes_exactly(all_slots()))
-    of_all_slots_.split_rule = std::move(rule);
+  of_all_slots_.add_value(record, has_all_slots() && !has_filter());
   const uint64_t longest = longest_argument(record);
   const Result<uint64_t> bytes = packing_ ? measure_footprint(std::move(record), *packing_)
                                           : (begins_key ? record.key.size() : 0) + record.sizes().least_stored;

@@ -17,7 +17,7 @@ namespace guccho::transfer {
 
 class KeySink : public rdb::RecordSink {
  public:
-  explicit KeySink(const SlotSet& slots) : slots_(slots) {}
+  explicit KeySink(const SlotSet& slots);
 
   Status record(rdb::Record&& record) final;
   Status string_record(std::string_view key, std::string_view value, std::optional<UnixMillis> expiry) final;
@@ -60,6 +60,7 @@ class KeySink : public rdb::RecordSink {
   virtual Status take(Slot slot, rdb::Record&& record) = 0;
   virtual Status take_string(Slot slot, std::string_view key, std::string_view value, std::optional<UnixMillis> expiry);
   Database database() const { return database_; }
+  bool has_all_slots() const { return has_all_slots_; }
 
  private:
   bool wants(Slot slot, std::string_view key) const {
@@ -67,6 +68,7 @@ class KeySink : public rdb::RecordSink {
   }
 
   const SlotSet slots_;
+  const bool has_all_slots_;
   std::function<bool(Database, std::string_view)> filter_;
   Database database_;
   Database stream_database_;
@@ -96,14 +98,18 @@ struct Need {
   std::optional<SplitRule> split_rule;  // the first one
   search::CatalogPtr catalog = search::Catalog::empty();
 
-  // Of a value, or of a command.
-  void add_feature(std::optional<store::Feature> feature);
+  // Adds the feature of a value, and its rule if the value is from a shard with all slots. In one of several shards,
+  // a rule over two slots has stopped already, which must not prevent the restore of a backup.
+  void add_value(const rdb::Record& record, bool is_of_only_shard);
   // Adds the feature and the rule of a logged command.
   void add_command(Arguments command);
   // It replaces the earlier one of the same shard. Fails for one that this release cannot read.
   Status set_catalog(std::string_view encoded);
   // All but the keys and their bytes. Of the shards' catalogs, the newest counts.
   void raise_to(const Need& other);
+
+ private:
+  void add_feature(std::optional<store::Feature> feature);
 };
 
 // Keeps no key, only the needs of all.

@@ -50,7 +50,8 @@ class Merger {
     Result<std::vector<Room>> rooms = ask_rooms(cluster_, pipelines_.shards(), attempt.stop());
     if (!rooms) return error_of(rooms);
     rooms_ = std::move(*rooms);
-    Need need;
+    Need need = payloads_.need();
+    if (order_.returns_own_keys) need.split_rule.reset();
     Status status = rehearse(cluster_, pipelines_.shards(), attempt, [&](Feed& feed) {
       return payloads_.for_each_batch([&](const std::vector<Payload>& batch) {
         for (const Payload& each : batch) {

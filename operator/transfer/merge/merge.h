@@ -15,7 +15,8 @@ struct MergeOrder {
   bool overwrites = false;
   bool is_dry_run = false;
   bool skips_modules = false;
-  bool may_evict = true;  // other keys of a cache
+  bool may_evict = true;          // other keys of a cache
+  bool returns_own_keys = false;  // so a rule over two slots has stopped before, and is no reason to refuse
   // If set, values are compared. This gets each key before the first write, and an equal key is not overwritten.
   std::function<void(const Payload&, LiveKey)> on_compared = nullptr;
   bool only_compares = false;  // neither the rights to write nor the room are checked

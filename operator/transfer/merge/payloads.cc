@@ -72,6 +72,7 @@ class Payloads::Sink final : public KeySink, private rdb::ValueTap {
   }
 
   Status take(Slot /*slot*/, rdb::Record&& record) override {
+    into_.need_.add_value(record, has_all_slots());
     const Result<uint64_t> memory = measure_footprint(std::move(record), {});
     if (!memory) return error_of(memory);
     open_->facts.memory += std::max<uint64_t>(*memory, 1);

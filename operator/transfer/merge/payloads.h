@@ -48,6 +48,8 @@ class Payloads {
   uint64_t count() const { return count_; }
   uint64_t expired() const { return expired_; }
   const SkippedModules& skipped() const { return skipped_; }
+  // It has only the features and the rule of the selected values.
+  const Need& need() const { return need_; }
   // A batch has up to a thousand keys, and ends after a few megabytes.
   Status for_each_batch(const std::function<Status(const std::vector<Payload>&)>& take) const;
   Status read(const Payload& payload, const TakeBytes& take) const;
@@ -73,6 +75,7 @@ class Payloads {
   std::function<void(std::string_view, std::string_view)> take_field_;
   std::function<bool(const Payload&)> is_unwanted_;
   SkippedModules skipped_;
+  Need need_;
   Status status_;  // the first error of the files
   Buffered index_;
   Buffered values_;

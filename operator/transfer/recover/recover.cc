@@ -98,6 +98,7 @@ class Recovery {
     const MergeOrder order{.selection = order_.selection,
                            .overwrites = order_.overwrites,
                            .may_evict = false,
+                           .returns_own_keys = true,
                            .on_compared = compared,
                            .only_compares = !writes};
     const Result<Merged> merged = merge_keys(*payloads_, cluster_, order, run_);
