@@ -22,6 +22,7 @@ Results = dict[str, tuple[str, str]]  # It maps a test to its outcome and the te
 
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "guccho", "suites")
 LOGS = Path(fetch.SUITES, "programs")
+PLUGIN = Path(__file__).with_name("pytest_plugin.py")
 TEST_SECONDS = 30
 PYTEST = "pytest==8.3.5 pytest-timeout==2.4.0"
 # The suites insist on port 6379, so each gets a network of its own. The workers that a test leaves behind end with the
@@ -83,7 +84,7 @@ def run_suite(name: str, kind: Kind, not_run: list[str]) -> Path:
     with tempfile.TemporaryDirectory(prefix="guccho-test-") as folder:
         # The plugin lies in the copy, so that no other module of ours can hide one of the program.
         copy = shutil.copytree(sources, Path(folder, "sources"))
-        shutil.copy(Path(__file__).with_name("pytest_plugin.py"), copy)
+        shutil.copy(PLUGIN, copy)
         if program.conftest:
             shutil.copy(Path(__file__).with_name(program.conftest), Path(copy, "conftest.py"))
         environment = dict(os.environ, PATH=f"{python.parent}:{os.environ['PATH']}", TMPDIR=folder,
@@ -101,9 +102,9 @@ def read(path: Path) -> Results:
 
 
 def reference(name: str, not_run: list[str], anew: bool) -> Results:
-    """Returns the results on redis-server. They hold until a version or the choice of tests changes."""
+    """Returns the results on redis-server. They hold until a version, the plugin or the choice of tests changes."""
     program = PROGRAMS[name]
-    inputs = repr((program, PYTEST, not_run, version_of(REDIS.checked_executable())))
+    inputs = repr((program, PYTEST, PLUGIN.read_text(), not_run, version_of(REDIS.checked_executable())))
     kept = program.fetched()[0].with_name(f"redis-{hashlib.sha256(inputs.encode()).hexdigest()[:12]}.jsonl")
     if anew or not kept.exists():
         Path(shutil.copy(run_suite(name, REDIS, not_run), f"{kept}.{os.getpid()}")).replace(kept)
