@@ -23,7 +23,8 @@ def fetch_redis_om():
 
 
 def fetch_redisvl():
-    return fetch.python_sdist("redisvl", REDISVL_VERSION, [*REQUIREMENTS, "sql-redis==0.7.1"])
+    # sql-redis is pure Python, but its metadata ends at Python 3.13.
+    return fetch.python_sdist("redisvl", REDISVL_VERSION, [*REQUIREMENTS, "sql-redis==0.7.1", "--ignore-requires-python"])
 
 
 def run_langgraph(pytest, folder, url):
