@@ -8,7 +8,9 @@ from integration.lib.goals import allowed, expect_in_time
 
 RUNS_ALONE = True  # it takes the operator from all others
 RELEASE = "guccho"
-GONE_SECONDS = 30
+GONE_SECONDS = 20  # This is less than the grace period, so the nodes must end by themselves.
+# The namespace controller waits 5 s at first, 16 s after it has deleted the pods, and 8 s for the finalizers of the PVCs.
+NAMESPACE_SECONDS = 90
 
 
 class Installation(ClusterCase):
@@ -49,8 +51,10 @@ class Installation(ClusterCase):
             self.kubectl("delete", "namespace", elsewhere, "--wait=false")
             self.kubectl("delete", "rdc", "shop", "--namespace", self.namespace, "--timeout=30s")
             until(lambda: not self.pods("guccho.io/cluster=shop"), allowed(GONE_SECONDS), "its pods are gone")
-            until(lambda: elsewhere not in self.kubectl("get", "namespaces"), allowed(GONE_SECONDS), f"{elsewhere} is gone")
-            expect_in_time("a cluster and a namespace are gone", time.monotonic() - begin, GONE_SECONDS)
+            until(lambda: not self.kubectl("get", "pods", "--output=name", "--namespace", elsewhere), allowed(GONE_SECONDS),
+                  f"the pods of {elsewhere} are gone")
+            expect_in_time("the pods of both clusters are gone", time.monotonic() - begin, GONE_SECONDS)
+            until(lambda: elsewhere not in self.kubectl("get", "namespaces"), NAMESPACE_SECONDS, f"{elsewhere} is gone")
         finally:
             install_operator(RELEASE)
 

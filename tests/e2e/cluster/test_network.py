@@ -14,7 +14,8 @@ class Network(Case):
     def test_pods_on_all_nodes_are_reached_by_service_and_by_name(self) -> None:
         nodes = self.kubernetes.nodes()
         names = [f"server-{node}" for node in nodes]
-        pods = [pod(name, node=node, labels={"app": "servers"}) for name, node in zip(names, nodes, strict=True)]
+        pods = [pod(name, arguments=("--dir", "/data", "--protected-mode", "no"), node=node, labels={"app": "servers"})
+                for name, node in zip(names, nodes, strict=True)]
         for each in pods:
             each["spec"].update(hostname=each["metadata"]["name"], subdomain="servers")
         ports = [{"port": 6379}]
