@@ -30,6 +30,7 @@ const DefaultPlots::Plot& DefaultPlots::plot_of(uint64_t seed) {
       {&DefaultPlots::a_replaced_primary_gets_bumpepoch},
       {&DefaultPlots::the_only_informed_voter_loses_its_state},
       {&DefaultPlots::the_primary_returns_from_a_snapshot},
+      {&DefaultPlots::an_emptied_primary_outlives_its_successor},
       {.play = &DefaultPlots::the_primary_votes_for_its_successor, .shards = 2},
       {.play = &DefaultPlots::a_primary_misses_the_longer_voter_list, .shards = 2, .begins_in_sync = false}};
   return kPlots[seed % std::size(kPlots)];
@@ -137,6 +138,22 @@ void DefaultPlots::the_primary_returns_from_a_snapshot() {
   primary.restore_disk(state);
   primary.start(Process::Loaded::kComplete);
   run_for_timeouts(20);
+}
+
+// The successor fails before the voters have its first in-sync set, and before the old primary has synced from it.
+void DefaultPlots::an_emptied_primary_outlives_its_successor() {
+  Process& primary = world_.process(kPrimary);
+  primary.stop(true);
+  primary.start(Process::Loaded::kNothing);
+  world_.loses = [](int from, int, const bus::Message& message) {
+    return from == kReplica && message.header.type == MessageType::kClaim;
+  };
+  const Instant latest = world_.now() + Millis(10'000);
+  while (world_.now() < latest && world_.run_for(Millis(1))) {
+    if (primary.view() == nullptr || primary.view()->self().is_primary()) continue;
+    world_.process(kReplica).stop(true);
+    return run_for_timeouts(20);
+  }
 }
 
 // The replica wins by its own vote, its primary's and the other replica's. The primary does not hear of that, and the

@@ -32,6 +32,7 @@ class DefaultPlots {
   void a_replaced_primary_gets_bumpepoch();
   void the_only_informed_voter_loses_its_state();
   void the_primary_returns_from_a_snapshot();
+  void an_emptied_primary_outlives_its_successor();
   void the_primary_votes_for_its_successor();
   void a_primary_misses_the_longer_voter_list();
 
