@@ -9,7 +9,7 @@ import tracemalloc
 
 tracemalloc.start = lambda *frames: None
 tracemalloc.stop = lambda: None
-# The suites give a worker 0.4 s to start. That suffices for a fork, but not for the default of Python 3.14, which imports anew.
+# TaskTiger gives a worker 0.4 s to start. That suffices for a fork, but not for the default of Python 3.14, which imports anew.
 multiprocessing.set_start_method("fork", force=True)
 
 

@@ -9,7 +9,7 @@ from integration.lib.goals import allowed, expect_in_time
 RUNS_ALONE = True  # it takes the operator from all others
 RELEASE = "guccho"
 GONE_SECONDS = 20  # This is less than the grace period, so the nodes must end by themselves.
-# The namespace controller waits 5 s at first, 16 s after it has deleted the pods, and 8 s for the finalizers of the PVCs.
+# The namespace controller retries on its own timers, so a namespace outlasts its pods by about 20 s.
 NAMESPACE_SECONDS = 90
 
 
