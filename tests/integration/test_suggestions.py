@@ -77,6 +77,15 @@ class Commands(TransferCase):
         self.assertEqual([self.node.call("FT.SUGDEL", "d", text) for text in ("AB", "Ab", "ab", "ac", "ad")], [0, 1, 1, 1, 1])
         self.assertEqual((self.node.call("EXISTS", "d"), self.node.call("FT.SUGLEN", "d"), self.texts("a")), (0, 0, []))
 
+    def test_a_dump_of_redisearch_2_10_is_read(self):
+        self.node.call("RESTORE", "d", 0, b"\a\x81\xb6\xb8\x9e\xb7*^\xd0\x01\x02\x03"
+                       b"\x05\aBerlin\x00\x04\x00\x00\x00\x00\x00\x00\x0c@\x05\x03de\x00"
+                       b"\x05\x05Bern\x00\x04\x00\x00\x00\x00\x00\x00\xd0?\x05\x01\x00"
+                       b"\x05\x06K\xc3\xb6ln\x00\x04\x00\x00\x00\x00\x00\x00\x00@\x05\x01\x00"
+                       b"\x00\x0c\x000\x91\xa3\xc3\x9a\x82\xe1=")
+        self.assertEqual(self.node.call("FT.SUGGET", "d", "ber", "WITHPAYLOADS"), [b"Berlin", b"de", b"Bern", None])
+        self.assertEqual(self.texts("kö"), ["Köln"])
+
     def test_a_write_without_a_payload_keeps_the_old_one_and_logs_it(self):
         node = self.server(cluster=False, appendonly="yes", appendfsync="always")
         node.call("FT.SUGADD", "d", "Oslo", 1, "PAYLOAD", "first")
