@@ -5,7 +5,7 @@ add_subdirectory(client)
 add_subdirectory(store)
 guccho_library(guccho_transfer
   SOURCES attempt.cc progress.cc shard.cc
-          keys/distinct_sample.cc keys/dump.cc keys/index_counter.cc keys/key_sink.cc keys/sync.cc
+          keys/distinct_sample.cc keys/dump.cc keys/index_counter.cc keys/key_sink.cc keys/series_links.cc keys/sync.cc
           keys/footprint.cc keys/index_footprint.cc keys/modules.cc keys/split_rule.cc target/rights.cc target/room.cc
           target/feed.cc target/key_writer.cc target/target.cc
           import/compare.cc import/copy.cc import/digests.cc import/follower.cc import/import.cc import/inflow.cc

@@ -22,8 +22,10 @@ void Image::for_each_element(rdb::ElementSink& sink) const {
       sink.give({std::string_view(reinterpret_cast<const char*>(&sample), sizeof sample)});
   });
   if (!is_last_) return;
+  // A node stores the directive's policy with a series at its first write, where Redis may leave the policy unset.
+  const DuplicatePolicy policy = settings.policy == DuplicatePolicy::kUnset ? DuplicatePolicy::kBlock : settings.policy;
   sink.give({fmt::format("{} {} {} {} {} {}", settings.retention, settings.ignored_time, settings.ignored_difference,
-                         settings.chunk_size, settings.is_compressed, std::to_underlying(settings.policy))});
+                         settings.chunk_size, settings.is_compressed, std::to_underlying(policy))});
   for (const Label& label : saved_->head.labels) sink.give({label.name, label.value});
 }
 

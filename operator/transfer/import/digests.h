@@ -21,6 +21,7 @@ class Digests final : public KeySink {
   Digests(const SlotSet& slots, UnixMillis now, Take take) : KeySink(slots), now_(now), take_(std::move(take)) {}
 
   Status function(std::string_view code) override;
+  bool needs_series_links() const override { return false; }
   const std::set<uint64_t>& libraries() const { return libraries_; }
   const search::CatalogPtr& catalog() const { return catalog_; }
 

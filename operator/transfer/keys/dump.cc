@@ -10,6 +10,8 @@
 #include "node/rdb/functions.h"
 #include "node/rdb/writer.h"
 #include "node/resp/reply_reader.h"
+#include "operator/transfer/attempt.h"
+#include "operator/transfer/keys/series_links.h"
 
 namespace guccho::transfer {
 namespace {
@@ -60,25 +62,95 @@ std::string head_of_record(char type, std::string_view name, int64_t expiry) {
   return head;
 }
 
-Status read_key(Connection& server, std::string_view name, KeySink& sink, ScanRecorder* recorder) {
-  constexpr int64_t kLineEnd = 2;
+// What the replies to ask_for_key() say before the rest of the payload.
+struct KeyHead {
+  int64_t expiry = -1;
+  int64_t size = -1;  // negative: the key is absent
+  bool is_series = false;
+};
+
+Result<KeyHead> read_head(Connection& server, std::string_view name) {
   const Result<int64_t> expiry = read_expiry(server);
-  const Result<std::string> head = expiry ? server.line() : std::unexpected(expiry.error());
-  if (!head) return std::unexpected(head.error());
-  const int64_t size = number_in(std::string_view(*head).substr(1));
-  if (size < 0) return {};
+  const Result<std::string> line = expiry ? server.line() : error_of(expiry);
+  if (!line) return error_of(line);
+  const int64_t size = number_in(std::string_view(*line).substr(1));
+  if (size < 0) return KeyHead();
   if (size <= kFooter) return fail(fmt::format("{}: DUMP of {} gave no payload", server.name(), quoted_key(name)));
-  DumpInput input(fmt::format("{}, key {}", server.name(), quoted_key(name)), name, *expiry,
-                  static_cast<uint64_t>(size), sink, std::bind_front(record_to, recorder));
-  for (int64_t at = 0; at < size + kLineEnd;) {
+  while (server.input().view().size() < kModuleMarkBytes) {
+    if (const Status read = server.read_more(); !read) return error_of(read);
+  }
+  return KeyHead{*expiry, size, is_series_payload(server.input().view())};
+}
+
+// `take` gets the payload in pieces, and then its line end.
+Status read_payload(Connection& server, const KeyHead& head, const std::function<Status(std::string_view)>& take) {
+  constexpr int64_t kLineEnd = 2;
+  for (int64_t left = head.size + kLineEnd; left > 0;) {
     if (Status read = server.input().empty() ? server.read_more() : Status(); !read) return read;
-    const std::string_view bytes = server.input().view().substr(0, static_cast<size_t>(size + kLineEnd - at));
-    if (at == 0 && recorder != nullptr) recorder->note_type(bytes[0]);
-    if (Status fed = input.feed(bytes); !fed) return fed;
-    at += static_cast<int64_t>(bytes.size());
+    const std::string_view bytes = server.input().view().substr(0, static_cast<size_t>(left));
+    if (Status taken = take(bytes); !taken) return taken;
+    left -= static_cast<int64_t>(bytes.size());
     server.input().consume(bytes.size());
   }
   return {};
+}
+
+std::string place_of(const Connection& server, std::string_view name) {
+  return fmt::format("{}, key {}", server.name(), quoted_key(name));
+}
+
+Status pass_on(Connection& server, std::string_view name, const KeyHead& head, KeySink& sink, ScanRecorder* recorder) {
+  if (head.size < 0) return {};
+  if (recorder != nullptr) recorder->note_type(server.input().view().front());
+  DumpInput input(place_of(server, name), name, head.expiry, static_cast<uint64_t>(head.size), sink,
+                  std::bind_front(record_to, recorder));
+  return read_payload(server, head, [&](std::string_view bytes) { return input.feed(bytes); });
+}
+
+// A series with links is in memory as a whole.
+Status read_key(Connection& server, std::string_view name, KeySink& sink, ScanRecorder* recorder,
+                const SeriesLinks& links = {}) {
+  const Result<KeyHead> head = read_head(server, name);
+  if (!head) return error_of(head);
+  if (!head->is_series || links.empty()) return pass_on(server, name, *head, sink, recorder);
+  std::string payload;
+  const auto collect = [&](std::string_view bytes) {
+    payload += bytes;
+    return Status();
+  };
+  if (Status read = read_payload(server, *head, collect); !read) return read;
+  payload.resize(static_cast<size_t>(head->size));
+  const Result<std::string> linked = add_links(name, std::move(payload), links);
+  if (!linked) return fail(fmt::format("{}: {}", place_of(server, name), linked.error().text));
+  return DumpInput(place_of(server, name), name, head->expiry, linked->size(), sink,
+                   std::bind_front(record_to, recorder))
+      .feed(*linked);
+}
+
+Status scan_series(Connection& server, std::span<const std::string_view> keys, KeySink& sink, ScanRecorder* recorder) {
+  const Result<std::vector<SeriesLinks>> links = ask_links(server, keys);
+  Status status = status_of(links);
+  for (const std::string_view key : keys) status = status ? ask_for_key(server, key) : status;
+  for (size_t i = 0; i < keys.size() && status; ++i) status = read_key(server, keys[i], sink, recorder, (*links)[i]);
+  return status;
+}
+
+// Only its payload shows that a key is a series, so a series is read again once its links are known.
+Status scan_page(Connection& server, std::span<const std::string> keys, KeySink& sink, ScanRecorder* recorder) {
+  Status status;
+  for (const std::string& key : keys) status = status ? ask_for_key(server, key) : status;
+  std::vector<std::string_view> series;
+  for (const std::string& key : keys) {
+    const Result<KeyHead> head = status ? read_head(server, key) : error_of(status);
+    if (!head) return error_of(head);
+    if (head->is_series && sink.needs_series_links()) {
+      series.push_back(key);
+      status = read_payload(server, *head, [](std::string_view /*bytes*/) { return Status(); });
+    } else {
+      status = pass_on(server, key, *head, sink, recorder);
+    }
+  }
+  return status ? scan_series(server, series, sink, recorder) : status;
 }
 
 Result<std::map<uint64_t, uint64_t>> keys_by_database(Connection& server) {
@@ -104,10 +176,7 @@ Status scan_database(Connection& server, KeySink& sink, const std::function<void
     for (resp::Elements names(parts.next()); names.left() > 0;) keys.emplace_back(resp::text_of(names.next()));
     const size_t scanned = keys.size();
     if (sink.has_filter()) std::erase_if(keys, [&](const std::string& key) { return !sink.wants(key); });
-    Status status;
-    for (const std::string& key : keys) status = status ? ask_for_key(server, key) : status;
-    for (const std::string& key : keys) status = status ? read_key(server, key, sink, recorder) : status;
-    if (!status) return status;
+    if (Status read = scan_page(server, keys, sink, recorder); !read) return read;
     advanced(scanned);
   } while (cursor != "0");
   return {};

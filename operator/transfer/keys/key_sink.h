@@ -34,6 +34,8 @@ class KeySink : public rdb::RecordSink {
   bool takes_exactly(const SlotSet& slots) const { return !filter_ && slots == slots_; }
   // For its reader.
   virtual rdb::ValueTap* tap() { return nullptr; }
+  // A scan needs further requests for the compaction rules of a time series.
+  virtual bool needs_series_links() const { return true; }
 
   // Otherwise the data of a module is an error.
   void skip_modules(bool skips) { skips_modules_ = skips; }
