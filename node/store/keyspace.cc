@@ -68,11 +68,16 @@ bool Keyspace::prefetch_entry(const KeyRef& key, size_t places) const {
   return tables_[index_of(key.slot)].prefetch_items(key.hash, places);
 }
 
-const TableCore* Keyspace::element_table(const KeyRef& key) const {
+const Structure* Keyspace::prefetch_structure(const KeyRef& key) const {
+  constexpr size_t kCacheLine = 64;
   const Entry* entry = tables_[index_of(key.slot)].find(key.bytes, key.hash);
   if (entry == nullptr || !entry->is_external()) return nullptr;
   const External external = entry->external();
-  return external.is_structure() ? external.structure()->element_table() : nullptr;
+  if (!external.is_structure()) return nullptr;
+  const Structure* structure = external.structure();
+  prefetch(structure);
+  prefetch(reinterpret_cast<const char*>(structure) + kCacheLine);
+  return structure;
 }
 
 Entry* Keyspace::find(const KeyRef& key) {

@@ -134,8 +134,8 @@ class Keyspace {
   void prefetch_bucket(const KeyRef& key) const;
   // See TableCore::prefetch_items.
   bool prefetch_entry(const KeyRef& key, size_t places = 0) const;
-  // The table in which the value finds its elements by hash, to be asked for one of them; null when there is none.
-  const TableCore* element_table(const KeyRef& key) const;
+  // Asks for the first bytes of the key's structure, and returns it. Null: the key has none.
+  const Structure* prefetch_structure(const KeyRef& key) const;
 
   // The entry whatever its expiry, or nullptr. Does not count as an access.
   Entry* find(const KeyRef& key);

@@ -46,6 +46,8 @@ class Structure {
   // The table in whose hash order a snapshot delivers the elements in parts, its items being what the kind's elements
   // are made of. Null: there is none; lists and streams come block by block.
   virtual const TableCore* element_table() const { return nullptr; }
+  // Without an element_table(): asks for the memory that adding an element needs.
+  virtual void prefetch_end() const {}
   // With an element_table(), every change of an element calls this first, with the element's hash there.
   void before_element_change(uint64_t hash) {
     if (walk_ != nullptr) element_change_slow(hash);

@@ -1,6 +1,7 @@
 // The packed head, and the series' place in the index of labels.
 #include "node/types/series/series.h"
 
+#include "node/base/prefetch.h"
 #include "node/store/key_place.h"
 
 namespace guccho::series {
@@ -77,6 +78,13 @@ void Series::leave_index() {
 size_t Series::elements() const {
   constexpr size_t kElementsPerChunk = 16;
   return 1 + postings_.size() + kElementsPerChunk * samples_.chunks().size();
+}
+
+void Series::prefetch_end() const {
+  prefetch(&settings_.policy);
+  if (samples_.empty()) return;
+  prefetch(&samples_.last());
+  prefetch(&samples_.last() + 1);
 }
 
 size_t Series::bytes() const {

@@ -42,6 +42,7 @@ class Series final : public store::Structure {
 
   size_t elements() const override;
   size_t bytes() const override;
+  void prefetch_end() const override;
   Structure* copy(store::SlabAllocator& alloc) const override;
   bool drain(size_t& budget, store::SlabAllocator& alloc) override;
   void defragment(const Move& move, store::SlabAllocator& alloc) override;

@@ -24,6 +24,7 @@ struct Ahead {
     // What is being fetched for it (read_ahead.h).
     bool is_displaced = false;
     std::string_view element;
+    const store::Structure* structure = nullptr;
     const store::TableCore* elements = nullptr;
     uint64_t element_hash = 0;
   };

@@ -1,8 +1,8 @@
 // Most of what a small command costs is waiting for memory: the slot's table, its bucket, its entry, and in a big hash,
-// set or sorted set the element's bucket and item. So before the first command is executed, first all tables are asked
-// for, then all buckets, and so on: their waits overlap. And before the first batch is executed, the batches of other
-// connections are read. What is fetched for nothing (the first argument is no key) costs little and changes nothing. The
-// keys of a partition that is busy are left out.
+// set or sorted set the element's bucket and item, or the last sample of a time series. So before the first command is
+// executed, first all tables are asked for, then all buckets, and so on: their waits overlap. And before the first
+// batch is executed, the batches of other connections are read. What is fetched for nothing (the first argument is no
+// key) costs little and changes nothing. The keys of a partition that is busy are left out.
 #include "node/runtime/worker/connection/read_ahead.h"
 
 #include <algorithm>
@@ -15,6 +15,7 @@
 #include "node/resp/batch.h"
 #include "node/slots/slots.h"
 #include "node/store/keyspace.h"
+#include "node/store/structure.h"
 
 namespace guccho::runtime {
 
@@ -38,11 +39,15 @@ void fetch_elements(Commands commands) {
     has_elements |= !c->element.empty();
   }
   if (!has_elements) return;
+  for (Ahead::Command* c : commands) c->structure = c->element.empty() ? nullptr : c->data->prefetch_structure(*c->key);
   for (Ahead::Command* c : commands) {
-    c->elements = c->element.empty() ? nullptr : c->data->element_table(*c->key);
-    if (c->elements == nullptr) continue;
-    prefetch(c->elements);
-    c->element_hash = store::hash_bytes(c->element);
+    c->elements = c->structure != nullptr ? c->structure->element_table() : nullptr;
+    if (c->elements != nullptr) {
+      prefetch(c->elements);
+      c->element_hash = store::hash_bytes(c->element);
+    } else if (c->structure != nullptr) {
+      c->structure->prefetch_end();
+    }
   }
   for (const Ahead::Command* c : commands) {
     if (c->elements != nullptr) c->elements->prefetch(c->element_hash);
