@@ -14,7 +14,8 @@ void LocalCopy::restore(const PersistedData& stored) {
   is_loss_accepted_ = stored.own.loss_accepted;
   held_ = stored.own.held;
   outdated_until_ = stored.own.outdated;
-  released_root_ = stored.own.released_root;
+  // A primary has crashed before it saved its new role. It releases its copy again when it follows another node.
+  if (!self_->is_primary()) released_root_ = stored.own.released_root;
   loss_ = stored.own.loss;
   for (const auto& [id, root] : stored.own.roots) {
     if (const Node* n = nodes_->find(id)) roots_[*n] = root;

@@ -35,6 +35,7 @@ class LocalCopy : Context {
   const SlotSet& non_empty() const { return non_empty_; }
   bool has_other_databases() const { return has_other_databases_; }
   const TimelineHistory& history() const { return history_; }
+  TimelineName released_root() const { return released_root_; }
   const ReplicationStatus& replication() const { return replication_; }
   const Fitness& fitness() const { return fitness_; }
   // Returns the time at which the last byte came over the replication link.

@@ -73,7 +73,7 @@ Answer StateFiles::handle(const request::SaveConfig&) {
 
 void StateFiles::restore(const PersistedData& stored) {
   due_.nodes_conf = stored.fresh;
-  saved_shards_ = stored.own.shards;
+  saved_ = stored.own;
 }
 
 void StateFiles::on_event(const DiskStatus& e) {
@@ -137,7 +137,7 @@ void StateFiles::write_state_file() {
   OwnState state;
   state.shard_id = self_->shard_id;
   state.shard_members = shard_members();
-  state.shards = saved_shards_ = shards_to_remember();
+  state.shards = shards_to_remember();
   copy_->store(state);
   moves_->store(state);
   leftovers_->store(state);
@@ -145,6 +145,16 @@ void StateFiles::write_state_file() {
   acceptor_->store(state);
   in_sync_->store(state);
   step_->fx.persist.add({.kind = PersistFile::Kind::kOwn, .text = print_own_file(state)});
+  saved_ = std::move(state);
+}
+
+// A node that restarts with its new primary but without the release would set its copy aside, and that stops a
+// scale-in. So the release goes to the disk before nodes.conf, and without the step's other changes to the state file.
+void StateFiles::write_new_release() {
+  const TimelineName root = copy_->released_root();
+  if (root == TimelineName() || root == saved_.released_root || !can_save()) return;
+  saved_.released_root = root;
+  step_->fx.persist.add({.kind = PersistFile::Kind::kOwn, .text = print_own_file(saved_)});
 }
 
 void StateFiles::write_nodes_conf() {
@@ -179,7 +189,7 @@ void StateFiles::begin_step() {
 
 void StateFiles::end_step() {
   schedule_delayed_writes();
-  if (due_.nodes_conf && !due_.state_file) due_.state_file = saved_shards_ != shards_to_remember();
+  if (due_.nodes_conf && !due_.state_file) due_.state_file = saved_.shards != shards_to_remember();
   if (due_.pruning && (due_.nodes_conf || due_.state_file)) {
     due_.nodes_conf = due_.state_file = true;
     due_.pruning = false;
@@ -194,6 +204,7 @@ void StateFiles::end_step() {
   // A promotion puts the new role in nodes.conf, and the *data generation* (the ID of this node's data) in the state
   // file. The role must never be on disk without the generation, so the state file goes first.
   if (due_.state_file && is_promoted) write_state_file();
+  if (due_.nodes_conf && due_.state_file) write_new_release();
   if (due_.nodes_conf) write_nodes_conf();
   // In all remaining steps the state file goes last. It may hold a new voter list, which must never be on disk without
   // the epoch that came with the list. That epoch is in nodes.conf.

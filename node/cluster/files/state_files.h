@@ -85,6 +85,7 @@ class StateFiles : Context {
   std::vector<NodeId> shard_members() const;
   std::vector<std::pair<NodeId, NodeId>> shards_to_remember() const;
   void write_state_file();
+  void write_new_release();
   void write_nodes_conf();
 
   Due due_;
@@ -93,7 +94,7 @@ class StateFiles : Context {
   DiskDelay delay_;
   std::optional<Instant> saved_at_;
   std::optional<Instant> later_since_;
-  std::vector<std::pair<NodeId, NodeId>> saved_shards_;
+  OwnState saved_;  // as it was last read or written
 };
 
 }  // namespace guccho::cluster

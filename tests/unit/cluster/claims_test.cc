@@ -82,6 +82,37 @@ TEST(Claims, TheTargetLearnsTheOutcomeFromASourceThatFollowsIt) {
   }
 }
 
+TEST(Claims, NoCrashSeparatesTheReleaseOfAMovedCopyFromTheNewPrimary) {
+  const TimelineName root(7);
+  for (const size_t node : {0, 3}) {
+    Fabric f;
+    ASSERT_TRUE(f.form(3, 1));
+    Fabric::Peer& peer = f.peers[node];
+    peer.history = TimelineHistory::of_new_data(root);
+    f.run(Millis(3000));
+    const SlotSet all = SlotSet::of(f.view(0).slots_of(0));
+    ASSERT_EQ(f.request(0, request::LeaveSlots{all, f.id(1)}), kConfirmedSwitch);
+    ASSERT_EQ(f.request(1, request::ExpectSlots{all, f.id(0)}), "OK");
+    const bus::Claim claim = parse_claim(f.request(1, request::OfferClaim{{f.id(4)}})).value();
+    std::vector<std::pair<std::string, std::string>> disks;
+    peer.after_save = [&] { disks.emplace_back(peer.conf, peer.own); };
+    f.step(0, ClientRequest{RequestId(100'000), request::HandOver{claim}});
+    ASSERT_TRUE(f.run_until([&] { return follows(f, node, node, 1); }));
+    peer.after_save = nullptr;
+    for (const auto& disk : disks) {
+      f.kill(node);
+      std::tie(peer.conf, peer.own) = disk;
+      f.start(node);
+      if (follows(f, node, node, 1)) {
+        EXPECT_EQ(f.view(node).released_root, root) << node;
+      } else if (f.view(node).self().is_primary()) {
+        EXPECT_EQ(f.view(node).released_root, TimelineName());
+      }
+    }
+    EXPECT_TRUE(follows(f, node, node, 1));
+  }
+}
+
 TEST(Claims, ARestartedPrimaryFollowsASuccessorThatHasGivenAllSlotsAway) {
   Fabric f;
   Config config;

@@ -150,6 +150,7 @@ void Fabric::carry_out(size_t i, Effects fx) {
   auto receipt = fx.persist.write([&](const PersistFile& f) -> Status {
     ++saves;
     (f.kind == PersistFile::Kind::kNodesConf ? p.conf : p.own) = f.text;
+    if (p.after_save) p.after_save();
     return {};
   });
   for (Effect& e : std::move(fx.after_persist).redeem(*receipt)) apply(i, e);

@@ -28,6 +28,7 @@ class Fabric {
     bool frozen = false;             // SIGSTOP: connections stay, nothing is read
     bool kernel_accepts = false;     // while it is frozen, connections succeed and its replicas stay linked
     Millis save_time{0};             // it is frozen for so long after each save
+    std::function<void()> after_save;  // called after each file
     uint64_t incarnation = 0;
     Instant next_tick{};
     std::map<uint64_t, std::string> replies;
