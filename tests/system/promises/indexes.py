@@ -2,6 +2,7 @@
 
 import json
 import struct
+import time
 
 from integration.lib.resp import Connection
 from system.promises.workload import Command, Connect, Workload, expect
@@ -101,10 +102,12 @@ class Aliases(Workload):
 
 class Cursors(Workload):
     ROWS = 50
+    LONGEST_PAUSE = 240  # seconds; a node ends a cursor that nobody reads for 300
 
     def __init__(self) -> None:
         super().__init__()
         self._cursor = 0
+        self._read_at = 0.0
         self._next_row = 0
 
     def definitions(self) -> list[Command]:
@@ -117,7 +120,9 @@ class Cursors(Workload):
         return connect()
 
     def use_session(self, session: Connection, other: Connection) -> None:
-        if self._cursor == 0:
+        now = time.monotonic()
+        pause, self._read_at = now - self._read_at, now
+        if self._cursor == 0 or pause > self.LONGEST_PAUSE:
             self._next_row = 0
             rows, self._cursor = session.call("FT.AGGREGATE", self.name, "@number:[0 +inf]", "SORTBY", 2, "@number", "ASC",
                                               "MAX", self.ROWS, "WITHCURSOR", "COUNT", 1)
