@@ -18,6 +18,8 @@ MOST_RESIDENT = LIMIT - 5 * MIB
 # The account's part "other" is heap that no owner has explained for three seconds.
 MOST_UNEXPLAINED = 10 * MIB
 STORM_SECONDS = 3.5
+# On a link that it shares with the storm, a read may wait 4 s for memory, and then for the storm's commands before it.
+BYSTANDER_SECONDS = 30
 
 
 def take_peak(server):
@@ -67,7 +69,7 @@ class FullNodes(Ordeal):
             seen.append(max(now - earlier for now, earlier in zip(unexplained(), before, strict=True)))
 
         before, seen = unexplained(), []
-        with Connection(cluster.servers[0].router_port, timeout=10) as bystander:
+        with Connection(cluster.servers[0].router_port, timeout=BYSTANDER_SECONDS) as bystander:
             storm.run(watch, STORM_SECONDS)
         return max(seen)
 
