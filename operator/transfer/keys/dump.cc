@@ -62,7 +62,7 @@ std::string head_of_record(char type, std::string_view name, int64_t expiry) {
   return head;
 }
 
-// What the replies to ask_for_key() say before the rest of the payload.
+// The replies to ask_for_key() give these facts before the rest of the payload arrives.
 struct KeyHead {
   int64_t expiry = -1;
   int64_t size = -1;  // negative: the key is absent

@@ -1,8 +1,8 @@
 // Most of what a small command costs is waiting for memory: the slot's table, its bucket, its entry, and in a big hash,
 // set or sorted set the element's bucket and item, or the last sample of a time series. So before the first command is
 // executed, first all tables are asked for, then all buckets, and so on: their waits overlap. And before the first
-// batch is executed, the batches of other connections are read. What is fetched for nothing (the first argument is no
-// key) costs little and changes nothing. The keys of a partition that is busy are left out.
+// batch is executed, the batches of other connections are read. A needless prefetch (the first argument is no key)
+// costs little and changes nothing. The keys of a partition that is busy are left out.
 #include "node/runtime/worker/connection/read_ahead.h"
 
 #include <algorithm>
